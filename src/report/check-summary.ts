@@ -12,7 +12,7 @@ import { type FindingBlock, fact, type Summary } from './summary.ts';
 
 export function checkSummary(checked: CheckResult, files: readonly string[]): Summary {
   const { verdict, nodes, messages, deliveries, guarantees, counts, skippedChecks } = checked;
-  const findings = checked.findings.filter(({ causedBy }) => causedBy === undefined);
+  const findings = rootFindingsOf(checked);
   const exempted = counts.exempted.filter(({ reason }) => exemptions[reason].state !== 'not expected');
   const figures = [
     ...(findings.length === 0 ? [] : [pluralize(findings.length, 'finding')]),
@@ -55,4 +55,9 @@ function blockOfLog(finding: Finding & LogEvidence, guarantees: Guarantees): Fin
       ...fact('Note', remedy === null ? [] : [remedy]),
     ],
   };
+}
+
+/** The findings that get a block, because no other finding has caused them. */
+export function rootFindingsOf({ findings }: CheckResult) {
+  return findings.filter(({ causedBy }) => causedBy === undefined);
 }

@@ -130,6 +130,8 @@ const packages: ReadonlyMap<string, readonly string[]> = new Map([
   ['playwright-core', ['clients/browser']],
   ['preact', ['report/pictures/browser', 'report/play/browser']],
   ['buffer', ['report/play/worker/globals.ts']],
+  ['d3-scale', ['report/pictures']],
+  ['d3-shape', ['report/pictures']],
   ['chalk', ['report', 'cli']],
   ['string-width', ['report']],
   ['wrap-ansi', ['report']],

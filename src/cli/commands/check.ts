@@ -1,8 +1,10 @@
 import { InputError } from '../../api/inputs.ts';
+import { defined } from '../../base/assert.ts';
 import { readLines } from '../../base/files/read.ts';
 import { writeAtomically } from '../../base/files/write.ts';
 import { type ExitCode, exitCodeOf } from '../../judge/exit-codes.ts';
-import { checkSummary } from '../../report/check-summary.ts';
+import { checkSummary, rootFindingsOf } from '../../report/check-summary.ts';
+import { chatsOfLog } from '../../report/pictures/chats/of-log.ts';
 import { pageOf } from '../../report/pictures/page.ts';
 import { summaryText } from '../../report/text.ts';
 import { tilesOfLog } from '../../report/tiles.ts';
@@ -53,7 +55,7 @@ function checkFiles(files: readonly string[], options: CheckOptions, terminal: T
   if (missingTime !== undefined) throw new InputError([missingTime]);
   terminal.progress('checking');
   const observer = new LogSeries(recording);
-  return { checked: checkHistory(recording, options, observer), series: observer.series() };
+  return { recording, checked: checkHistory(recording, options, observer), series: observer.series() };
 }
 
 /** @throws InputError for a wrong claim. */
@@ -75,14 +77,17 @@ function checkAndPrint(
 ): ExitCode {
   const { html } = options;
   requireDistinctFiles(html === undefined ? [] : [['html', html]], files);
-  const { checked, series } = checkFiles(files, parseOptions(options), terminal);
+  const { recording, checked, series } = checkFiles(files, parseOptions(options), terminal);
   const summary = checkSummary(checked, files);
   if (html !== undefined) {
     const overview = {
       tiles: tilesOfLog(checked),
       chart: series ? { ...series, deadlineUs: checked.deadlineUs } : undefined,
     };
-    const runs = summary.findings.map((block) => ({ block, timeline: [], command: '' }));
+    const runs = rootFindingsOf(checked).map((finding, nth) => ({
+      block: defined(summary.findings[nth], 'the block of a finding'),
+      chats: chatsOfLog(recording, finding),
+    }));
     writeAtomically(html, [pageOf(projectNameOf('.'), overview, runs, summary)]);
     terminal.log(`wrote ${html}`);
   }

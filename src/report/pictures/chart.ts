@@ -128,7 +128,8 @@ function latencyOf({ latency, deadlineUs }: ChartData, axis: TimeAxis, top: numb
     return markup`<g class="${key}" opacity="${opacity}" fill="${light('packet')}">${dots}<path d="${path}" fill="none" stroke="${light('packet')}" stroke-width="${width * 0.8}"/></g>\n`;
   });
   const hints = points.map((point) => {
-    const [from, to] = [axis.x(point.sentUs), axis.x(Math.min(point.sentUs + stepUs, axis.endUs))];
+    const from = axis.x(point.sentUs);
+    const to = axis.x(Math.min(point.sentUs + stepUs, axis.endUs));
     return markup`<rect x="${from}" y="${top}" width="${to - from}" height="${latencyHeight}" opacity="0"><title>${pointText(point)}</title></rect>\n`;
   });
   const deadline =

@@ -140,7 +140,9 @@ export function diagramOf({ trace, report, lastEvent, nodes, log }: RecordedRun,
   const output = lines
     .slice(-limits.rows)
     .map(({ index, entry, line }) => ({ index, draft: narrator.outputOf(entry, line) }));
-  const placed = [...output, ...[...steps, ...others].map(withLevel)].sort((one, other) => one.index - other.index);
+  const placed: Placed[] = [...output, ...[...steps, ...others].map(withLevel)].sort(
+    (one, other) => one.index - other.index,
+  );
   const numbered = renumber(placed, spans, columns, limits);
   const timelineEvents = timeline.map(({ event }) => event);
   const states = statesOf(entries, columns, timelineEvents, limits.payloadLength / 4);
@@ -250,7 +252,12 @@ function timelineLevelsOf(
 ): ReadonlyMap<number, Level> {
   const withLevel = (level: Level, placed: readonly Placed[]) =>
     placed
-      .flatMap(({ index }) => [index, narrator.arrowOf(index), isRace ? narrator.replyTo(index) : undefined, spans.find(({ from }) => from === index)?.to])
+      .flatMap(({ index }) => [
+        index,
+        narrator.arrowOf(index),
+        isRace ? narrator.replyTo(index) : undefined,
+        spans.find(({ from }) => from === index)?.to,
+      ])
       .flatMap((index) => (index === undefined ? [] : [[index, level] as const]));
   return new Map([...withLevel('timeline', steps), ...withLevel('main', main)]);
 }

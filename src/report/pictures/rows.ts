@@ -49,7 +49,8 @@ export class Narrator {
     const request = this.#graph.writtenAt(index);
     if (request?.connection === undefined || !request.isRequest) return undefined;
     const { connection } = request;
-    return this.#graph.transfers.find((each) => each.index > index && each.connection === connection && !each.isRequest)?.index;
+    return this.#graph.transfers.find((each) => each.index > index && each.connection === connection && !each.isRequest)
+      ?.index;
   }
 
   /** Returns the trace entry that begins the event, such as a timer or the arrival of a packet. */

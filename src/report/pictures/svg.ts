@@ -8,7 +8,7 @@ import { wrap } from '../width.ts';
 import { type Arrow, layOutArrows, stubShare } from './arrows.ts';
 import { columnsOf, type DiagramData, faultAt, formatTime, type Row } from './diagram-data.ts';
 import { Markup, markup } from './markup.ts';
-import { type Color, colorOfKind, font, palette } from './style.ts';
+import { type Color, colorOfKind, darkStyleOf, font, palette } from './style.ts';
 
 const minWidth = 560;
 const minLaneWidth = 88;
@@ -19,18 +19,8 @@ const lineHeight = 16;
 const dotDistance = 10;
 const letterWidth = 7.25;
 
-/**
- * CSS overrides for dark mode. The light colours are SVG attributes, so that they work in viewers without CSS support.
- */
-const darkStyle = Object.values(palette)
-  .map(
-    ([light, dark]) =>
-      `.timeline-picture [fill="${light}"]{fill:${dark}}.timeline-picture [stroke="${light}"]{stroke:${dark}}`,
-  )
-  .join('');
-
 /** An outline in the colour of the background keeps a text readable over lines. */
-const style = `.timeline-picture text{font:${font};white-space:pre;paint-order:stroke;stroke-width:4}@media screen and (prefers-color-scheme:dark){${darkStyle}}`;
+const style = `.timeline-picture text{font:${font};white-space:pre;paint-order:stroke;stroke-width:4}${darkStyleOf('.timeline-picture')}`;
 
 export function svgOf(diagram: DiagramData, title: string): Markup {
   const shown = [...diagram.rows.entries()].filter(([, { level }]) => level === 'main');

@@ -111,17 +111,14 @@ describe.skipIf(chromiumPath === undefined)('in a browser (skipped if Chromium i
     expect(await isInView('.sequence .exact.violation')).toBe(true);
   });
 
-  it.each(['.block .steps', '.sequence'])(
-    'a click in %s selects a moment in all panes',
-    async (part) => {
-      const { page, pane, selectedIn, event } = await open('run.html');
-      await pane('Diagram').waitFor();
-      await page.locator(part).getByText('loses power').first().click();
-      expect(await event()).toContain('loses power');
-      expect(await page.textContent('.block [aria-current=true]')).toContain('loses power');
-      expect(await selectedIn('Diagram')).toContain('chat1 loses power');
-    },
-  );
+  it.each(['.block .steps', '.sequence'])('a click in %s selects a moment in all panes', async (part) => {
+    const { page, pane, selectedIn, event } = await open('run.html');
+    await pane('Diagram').waitFor();
+    await page.locator(part).getByText('loses power').first().click();
+    expect(await event()).toContain('loses power');
+    expect(await page.textContent('.block [aria-current=true]')).toContain('loses power');
+    expect(await selectedIn('Diagram')).toContain('chat1 loses power');
+  });
 
   it('shows timers only on request, and follows a message', async () => {
     const { page, pane } = await open('run.html');
@@ -287,7 +284,10 @@ operations: [{ at: 100ms, client: c1, broadcast: general }, { at: 200ms, client:
   });
 
   it('shows a fork as two messages at one position, and draws the rows of its table', async () => {
-    const scenario = withMutant('test/support/fixtures/scenarios/vr-state-transfer.yaml', 'truncates-before-state-transfer');
+    const scenario = withMutant(
+      'test/support/fixtures/scenarios/vr-state-transfer.yaml',
+      'truncates-before-state-transfer',
+    );
     const { page, chats, arrows } = await openFinding('fork', scenario);
     expect(await page.locator('.conflict tbody').count()).toBeGreaterThan(3);
     expect(chats.join()).toMatch(/c1-1 at [\d.]+s, #1/);

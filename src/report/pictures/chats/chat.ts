@@ -52,7 +52,10 @@ export interface Bubble extends ChatMessage {
 }
 
 /** A finding, and the facts from outside the client that place its missing message. */
-export interface ChatFinding extends Pick<Violation, 'kind' | 'event' | 'related' | 'position'> {
+export interface ChatFinding extends Pick<Violation, 'event'> {
+  readonly kind: Violation['kind'];
+  readonly related: Violation['related'];
+  readonly position: Violation['position'];
   readonly message: ChatMessage;
   /** Whether the checker says that this client has the problem. Other clients are shown for comparison. */
   readonly isAffected: boolean;
@@ -73,7 +76,11 @@ export function chatOf(client: string, events: readonly ChatEvent[], finding?: C
 }
 
 /** The second message of a wrong order, or of a disputed position. That of a loss has only revealed the gap. */
-export function rivalOf({ kind, related, position }: Pick<Violation, 'kind' | 'related' | 'position'>): string | undefined {
+export function rivalOf({
+  kind,
+  related,
+  position,
+}: Partial<Pick<ChatFinding, 'kind' | 'related' | 'position'>>): string | undefined {
   return kind === 'out-of-order' || position !== undefined ? related : undefined;
 }
 

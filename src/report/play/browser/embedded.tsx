@@ -1,11 +1,10 @@
 /** Shows a part that `play` shares with the static report. `Markup` has escaped all text of the run. */
-import type { JSX } from 'preact';
 import type { Markup } from '../../pictures/markup.ts';
 
 interface EmbeddedProps {
   readonly content: Markup;
   readonly class?: string;
-  readonly style?: JSX.CSSProperties;
+  readonly style?: Readonly<Record<string, string>>;
   readonly 'aria-live'?: 'polite';
   onClick?(event: MouseEvent): void;
 }

@@ -52,7 +52,13 @@ it.each([
 });
 
 it('puts a missing message where another client has it, and not in the order of sending', () => {
-  const chats = chatsOf(sends('ann', 'a'), sends('eve', 'b'), gets('ann', 'b', 'a'), gets('eve', 'b', 'a'), gets('bob', 'b'));
+  const chats = chatsOf(
+    sends('ann', 'a'),
+    sends('eve', 'b'),
+    gets('ann', 'b', 'a'),
+    gets('eve', 'b', 'a'),
+    gets('bob', 'b'),
+  );
   expect(linesOf(chats)[0]).toBe('bob: b [a missing]');
 });
 

@@ -39,7 +39,7 @@ describe('the chart', () => {
     const { text } = chartOf(overviewWith().chart!, 760);
     expect(text).toMatch(/>crash of cs1, until the end<.*>power loss of db</s);
     expect(text).toContain('deadline without faults: 2s');
-    expect(text).toMatch(/channel ×2<.*\n.*packets\/s[^]*gateway ×2<.*\n.*% busy/);
+    expect(text).toMatch(/channel ×2<.*\n.*packets\/s[\s\S]*gateway ×2<.*\n.*% busy/);
     expect(text).not.toMatch(/NaN|Infinity/);
   });
 

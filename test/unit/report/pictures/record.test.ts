@@ -33,7 +33,9 @@ describe('a diagram', () => {
   });
 
   it('ends each arrow at its read, and keeps the order of reads that have no shown row', () => {
-    const sends = rows.flatMap(({ counterpart, to }, index) => (to === undefined || counterpart === undefined ? [] : index));
+    const sends = rows.flatMap(({ counterpart, to }, index) =>
+      to === undefined || counterpart === undefined ? [] : index,
+    );
     const readOf = (row: number) => rows[row]!.counterpart!;
     const { arrows } = layOutArrows(diagram, sends);
     const byEnd = arrows.toSorted((one, other) => one.end - other.end || one.dropPx - other.dropPx);
