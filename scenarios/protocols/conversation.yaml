@@ -1,7 +1,7 @@
 # yaml-language-server: $schema=../scenario.schema.json
 name: conversation
 summary: Three people talk on slow links, without faults. `tutti play` starts from this scenario.
-protocol: rooms
+protocol: raft-chat
 topology: { shards: 1, replicas: 3, gateways: 2, clients: 3, rooms: [general] }
 network: { latency: { p50: 20ms, p90: 24ms, p99: 28ms, max: 30ms } }
 

@@ -1,7 +1,7 @@
 # yaml-language-server: $schema=../scenario.schema.json
 name: steady
 summary: Nothing fails, and messages are far apart; every protocol must pass here.
-protocol: rooms
+protocol: raft-chat
 
 # All eight clients are members of both rooms, general and random.
 topology: { shards: 1, replicas: 3, gateways: 2, clients: 8, rooms: 2 }

@@ -11,7 +11,7 @@ const maxSeed = 999_999;
  *
  * @throws InputError for an invalid scenario, protocol or option.
  * @example
- * fc.assert(fc.property(scenarios({ protocol: 'rooms' }), (scenario) => simulate(scenario).verdict !== 'failed'));
+ * fc.assert(fc.property(scenarios({ protocol: 'raft-chat' }), (scenario) => simulate(scenario).verdict !== 'failed'));
  */
 export function scenarios(scenario: ScenarioSource, options: LoadOptions = {}): fc.Arbitrary<LoadedScenario> {
   const stated = loadScenario(scenario, options);

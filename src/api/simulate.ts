@@ -52,7 +52,7 @@ export interface Run extends RunResult, RunReport {
  *
  * @throws InputError for a wrong scenario, protocol or option.
  * @example
- * const run = simulate({ protocol: 'rooms', faults: [{ at: '500ms', crash: 'leader' }] }, { seed: 7 });
+ * const run = simulate({ protocol: 'raft-chat', faults: [{ at: '500ms', crash: 'leader' }] }, { seed: 7 });
  * run.verdict; // 'passed': no guarantee was broken
  */
 export function simulate(scenario: ScenarioSource, options: SimulateOptions = {}): Run {

@@ -56,7 +56,7 @@ const secret = text().refine(
 const configSchema = mapping({
   cluster: textMatching('a name of the form [a-z0-9-]+', /^[a-z0-9-]{1,64}$/),
   secret,
-  protocol: text().prefault('rooms'),
+  protocol: text().prefault('raft-chat'),
   data: text().prefault('./data'),
   topology: mapping({
     shards: count(1, 64).prefault(1),

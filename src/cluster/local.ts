@@ -7,7 +7,7 @@ import { mkdir, rename } from 'node:fs/promises';
 import { join } from 'node:path';
 import { createInterface } from 'node:readline';
 import { shippedPath } from '../base/installation/shipped-files.ts';
-import { rooms } from '../protocols/rooms/index.ts';
+import { raftChat } from '../protocols/raft-chat/index.ts';
 import { clusterOf, readConfig } from './config.ts';
 import { identityFile, initFolder, withFolderErrors, writeSynced } from './data-folder.ts';
 import { privateFolderMode, sync } from './disk.ts';
@@ -34,7 +34,7 @@ export function ensureLocalCluster(folder: string, options: LocalOptions): Promi
     const partial = `${file}.partial`;
     await mkdir(folder, { recursive: true, mode: privateFolderMode });
     if (!existsSync(partial)) await writeSynced(partial, configText(options));
-    const cluster = clusterOf(readConfig(partial), rooms);
+    const cluster = clusterOf(readConfig(partial), raftChat);
     for (const server of cluster.servers) {
       const isInitialized = existsSync(join(server.folder, identityFile));
       if (!isInitialized) await initFolder(cluster, server);

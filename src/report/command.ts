@@ -77,7 +77,7 @@ export function pathInFolder(folder: string, name: string): string {
   return folder === '.' ? name : `${folder.replace(/[/\\]+$/, '')}/${name}`;
 }
 
-/** The protocol, and its mutant if there is one: `rooms`, `rooms+ack-before-sync`. */
+/** The protocol, and its mutant if there is one: `raft-chat`, `raft-chat+ack-before-sync`. */
 export function protocolLabel({ protocol, mutant }: Pick<Suite, 'protocol' | 'mutant'>): string {
   return mutant === null ? protocol : `${protocol}+${mutant}`;
 }

@@ -36,7 +36,7 @@ export interface CheckedNames {
   readonly settings: Readonly<Record<string, number>>;
   readonly sometimes: readonly string[];
   /**
-   * The names that are ignored because the protocol given with `--protocol` lacks them, such as `settings.page (rooms
+   * The names that are ignored because the protocol given with `--protocol` lacks them, such as `settings.page (raft-chat
    * only)`.
    */
   readonly ignored: readonly string[];

@@ -13,7 +13,7 @@ const workloads = [
   { command: 'run scenarios/protocols/tiny.yaml', pairs: 9 },
   { command: 'explore scenarios/protocols/everything.yaml --test random --seeds 100 --workers 1', pairs: 3 },
   { command: 'explore scenarios/examples/linux/etcd/etcd.yaml --seeds 3 --workers 1', pairs: 3 },
-  { command: 'run scenarios/protocols/large/room-100k.yaml', pairs: 3 },
+  { command: 'run scenarios/protocols/large/raft-100k.yaml', pairs: 3 },
 ];
 
 export function requirePerf(): void {

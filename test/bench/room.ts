@@ -1,6 +1,6 @@
 /**
  * `npm run bench`: the cost of an event in one room of ever more members, against a bare loop with as many pending
- * events. The scenario is `room-100k` with fewer members. The times are those of whole runs, with crashes and losses.
+ * events. The scenario is `raft-100k` with fewer members. The times are those of whole runs, with crashes and losses.
  */
 import { getOrCreate } from '../../src/base/maps.ts';
 import { run } from '../../src/run/index.ts';
@@ -20,7 +20,7 @@ const bareEvents = 1_000_000;
 
 function optionsFor(members: number, broadcasts = 100) {
   const gateways = Math.max(2, members / 2_000);
-  return optionsOf('scenarios/protocols/large/room-100k.yaml', [
+  return optionsOf('scenarios/protocols/large/raft-100k.yaml', [
     `topology.clients=${members}`,
     `topology.gateways=${gateways}`,
     `workload.broadcasts=${broadcasts}`,

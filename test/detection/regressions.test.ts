@@ -5,14 +5,14 @@
 import { readdirSync } from 'node:fs';
 import { expect, it } from 'vitest';
 import { replay } from '../../src/api/index.ts';
-import { roomsWith } from '../../src/protocols/rooms/index.ts';
-import { correctRules, type Rules } from '../../src/protocols/rooms/state/rules.ts';
+import { raftChatWith } from '../../src/protocols/raft-chat/index.ts';
+import { correctRules, type Rules } from '../../src/protocols/raft-chat/state/rules.ts';
 import { decisionsOf, protocolSystem, runWithDetails } from '../../src/run/index.ts';
 import { preparedOf } from '../support/failures.ts';
 
 const folder = 'scenarios/protocols/regressions';
 
-/** For each file, a wrong rule of `rooms` that restores its bug. */
+/** For each file, a wrong rule of `raft-chat` that restores its bug. */
 const mutants: Readonly<Record<string, Partial<Rules>>> = {
   'fetched-ever-more.json': { mayPrefetch: () => true },
   'left-then-spoke-after-a-restart.json': { mayHaveExpired: (isIdle) => isIdle },
@@ -29,9 +29,9 @@ it('every regression has a mutant', () => {
 
 it.each(Object.entries(mutants))('%s fails only with its mutant, which uses every decision', (name, wrongRules) => {
   const file = `${folder}/${name}`;
-  expect(replay(file, { protocol: roomsWith(correctRules) }).verdict).toBe('passed');
+  expect(replay(file, { protocol: raftChatWith(correctRules) }).verdict).toBe('passed');
 
-  const protocol = roomsWith({ ...correctRules, ...wrongRules });
+  const protocol = raftChatWith({ ...correctRules, ...wrongRules });
   const { verdict, questions, finding, failure } = replay(file, { protocol });
   const outcome = [verdict, finding?.check ?? questions[0]?.kind];
   expect(outcome).toEqual(name === reachesLimit ? ['inconclusive', 'limit'] : ['failed', failure.finding.check]);

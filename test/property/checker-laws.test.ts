@@ -21,7 +21,7 @@ const brokenSystems = [
   { protocol: 'newsfeed', mutant: undefined },
   { protocol: 'chat-server', mutant: 'ack-before-sync' },
   ...['resume-from-newest', 'short-page-is-end', 'old-link-delivers', 'failover-forgets', 'applies-repeats'].map(
-    (mutant) => ({ protocol: 'rooms', mutant }),
+    (mutant) => ({ protocol: 'raft-chat', mutant }),
   ),
 ];
 

@@ -13,12 +13,14 @@ import { portableFiles, shipped } from '../support/shipped.ts';
 import { isThorough } from '../support/thorough.ts';
 
 /**
- * Recorded cases do not depend on the protocol. So programs do not run, and of `rooms` only `everything`, which has
+ * Recorded cases do not depend on the protocol. So programs do not run, and of `raft-chat` only `everything`, which has
  * every fault.
  */
 const names = [...portableFiles.keys()].filter((name) => {
   const { protocol, large } = shipped(name);
-  return large !== true && protocol !== 'programs' && (protocol !== 'rooms' || (isThorough && name === 'everything'));
+  return (
+    large !== true && protocol !== 'programs' && (protocol !== 'raft-chat' || (isThorough && name === 'everything'))
+  );
 });
 
 /** A scenario says the same in fewer words. */
@@ -45,7 +47,7 @@ describe('a recorded case', () => {
 
   /** A few words, and a fault plan of which acts and what undoes them fall together. */
   function planned(faults: string): RunOptions {
-    const text = `{ name: together, summary: s, protocol: rooms, topology: { replicas: 3, clients: 4, rooms: 2 },
+    const text = `{ name: together, summary: s, protocol: raft-chat, topology: { replicas: 3, clients: 4, rooms: 2 },
       workload: { broadcasts: 30, every: 2ms..8ms }, faults: [${faults}] }`;
     return statedOptions(prepareText({ file: 'together.yaml', text }).prepared, '5');
   }

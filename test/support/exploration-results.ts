@@ -27,7 +27,7 @@ export function suiteWith(given: Partial<Suite> = {}): Suite {
     file: `scenarios/${name}.yaml`,
     name,
     fileStem: name,
-    protocol: 'rooms',
+    protocol: 'raft-chat',
     mutant: null,
     protocolSpecifier: null,
     hasChaos: false,

@@ -9,7 +9,7 @@
  * c2 resumes 5 · truncates 1..4     · crashes · boots · wants join j · wants leave l
  * s1 adds c4 by j behind 2         memberJoined; `removes` is memberLeft
  * g1 wants delete                   an operator's command, of this room or `wants delete side`
- * s1 deletes behind 2               as the protocol `rooms` reports it
+ * s1 deletes behind 2               as the protocol `raft-chat` reports it
  * c1 reads 7 from 1                 asked for, and started; `wants read 7 from 1`, `starts 7` are the halves
  * c1 returns 7 from 1 items a b head 2 oldest 1
  * s1 s2 write a epoch 1             synced to these disks at once
@@ -50,7 +50,7 @@ import {
   type PropertyFactory,
   type RoomId,
 } from '../../src/contract/index.ts';
-import { commandsApplied } from '../../src/protocols/rooms/commands-applied.ts';
+import { commandsApplied } from '../../src/protocols/raft-chat/commands-applied.ts';
 import { FakeDiskReader } from './fake-disk-reader.ts';
 
 export interface HistoryOptions {

@@ -4,7 +4,7 @@ import { type PrepareOptions, prepareText, protocolOfScenario } from './failures
 
 /**
  * Prepares a scenario from the keys of a scenario file in one line, such as
- * `protocol: rooms, topology: { clients: 2 }`.
+ * `protocol: raft-chat, topology: { clients: 2 }`.
  */
 export function inlineScenario(
   keys: string,

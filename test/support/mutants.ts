@@ -108,9 +108,9 @@ export const aims: Readonly<Record<string, Aim>> = {
     by: 'persisted',
     ...withoutActs('power-loss'),
   },
-  'rooms ack-before-sync': { in: 'power-loss', by: 'persisted' },
-  'rooms rename-without-directory-sync': { in: 'small-log', by: 'persisted' },
-  'rooms term-and-vote-apart': {
+  'raft-chat ack-before-sync': { in: 'power-loss', by: 'persisted' },
+  'raft-chat rename-without-directory-sync': { in: 'small-log', by: 'persisted' },
+  'raft-chat term-and-vote-apart': {
     in: 'test/support/fixtures/scenarios/votes.yaml',
     set: [
       'topology={ shards: 1, replicas: 3, gateways: 1, clients: 2, rooms: 1 }',
@@ -128,12 +128,12 @@ export const aims: Readonly<Record<string, Aim>> = {
     by: 'one-leader',
     within: rare,
   },
-  'rooms vote-before-sync': {
+  'raft-chat vote-before-sync': {
     in: 'test/support/fixtures/scenarios/votes.yaml',
     by: 'one-leader',
     ...withoutActs('power-loss'),
   },
-  'rooms bad-frame-is-end': {
+  'raft-chat bad-frame-is-end': {
     in: 'rot',
     set: [
       ...longFile,
@@ -145,8 +145,8 @@ export const aims: Readonly<Record<string, Aim>> = {
     by: 'persisted',
     within: rare,
   },
-  'rooms append-after-torn-tail': { in: 'small-log', set: longFile, by: 'persisted', within: rare },
-  'rooms late-completion-confirms': {
+  'raft-chat append-after-torn-tail': { in: 'small-log', set: longFile, by: 'persisted', within: rare },
+  'raft-chat late-completion-confirms': {
     in: 'leader-isolated',
     set: [
       'network.loss=0%',
@@ -156,12 +156,12 @@ export const aims: Readonly<Record<string, Aim>> = {
     by: 'all-or-nothing',
     within: rare,
   },
-  'rooms epoch-before-history': { ...staleCandidate, by: 'persisted' },
-  'rooms keeps-uncommitted-tail': { in: 'leader-isolated', by: 'persisted' },
-  'rooms state-kept-over-election': { in: 'leader-isolated', by: 'persisted' },
-  'rooms commit-unverified-tail': { in: 'leader-isolated', by: 'persisted' },
-  'rooms commit-older-term-by-count': { ...figure8, by: 'persisted', within: rare },
-  'rooms stale-append-truncates': {
+  'raft-chat epoch-before-history': { ...staleCandidate, by: 'persisted' },
+  'raft-chat keeps-uncommitted-tail': { in: 'leader-isolated', by: 'persisted' },
+  'raft-chat state-kept-over-election': { in: 'leader-isolated', by: 'persisted' },
+  'raft-chat commit-unverified-tail': { in: 'leader-isolated', by: 'persisted' },
+  'raft-chat commit-older-term-by-count': { ...figure8, by: 'persisted', within: rare },
+  'raft-chat stale-append-truncates': {
     in: 'figure-8',
     set: [
       'settings={ electionUs: 60000, heartbeatUs: 10000 }',
@@ -174,7 +174,7 @@ export const aims: Readonly<Record<string, Aim>> = {
     by: 'persisted',
     within: rare,
   },
-  'rooms fresh-by-empty-log': {
+  'raft-chat fresh-by-empty-log': {
     in: 'test/support/fixtures/scenarios/compacted.yaml',
     set: [
       'topology={ shards: 1, replicas: 3, gateways: 2, clients: 6, rooms: 1, retention: 1 }',
@@ -186,7 +186,7 @@ export const aims: Readonly<Record<string, Aim>> = {
     ],
     by: 'ordered',
   },
-  'rooms log-under-snapshot': {
+  'raft-chat log-under-snapshot': {
     in: 'test/support/fixtures/scenarios/compacted.yaml',
     set: [
       'network.loss=0%',
@@ -195,14 +195,14 @@ export const aims: Readonly<Record<string, Aim>> = {
     ],
     by: 'all-or-nothing',
   },
-  'rooms config-before-own-term': { ...parted, by: 'persisted', within: rare },
-  'rooms failover-forgets': { in: 'leader-crash', by: 'persisted' },
-  'rooms change-without-joint': { ...parted, by: 'one-leader', within: rare },
-  'rooms one-majority-while-joint': { in: 'voters', by: 'all-or-nothing', within: rare },
-  'rooms change-upon-change': { ...parted, by: 'one-leader', within: rare },
-  'rooms read-without-no-op': { in: 'power-loss', by: 'no-stale-reads' },
-  'rooms staged-id-acknowledges': { in: 'leader-isolated', by: 'persisted' },
-  'rooms sessions-not-in-snapshot': {
+  'raft-chat config-before-own-term': { ...parted, by: 'persisted', within: rare },
+  'raft-chat failover-forgets': { in: 'leader-crash', by: 'persisted' },
+  'raft-chat change-without-joint': { ...parted, by: 'one-leader', within: rare },
+  'raft-chat one-majority-while-joint': { in: 'voters', by: 'all-or-nothing', within: rare },
+  'raft-chat change-upon-change': { ...parted, by: 'one-leader', within: rare },
+  'raft-chat read-without-no-op': { in: 'power-loss', by: 'no-stale-reads' },
+  'raft-chat staged-id-acknowledges': { in: 'leader-isolated', by: 'persisted' },
+  'raft-chat sessions-not-in-snapshot': {
     in: 'single-replica',
     // Responses get lost, so clients retry requests that are already in a snapshot.
     set: [
@@ -214,49 +214,53 @@ export const aims: Readonly<Record<string, Aim>> = {
     ],
     by: 'exactly-once',
   },
-  'rooms dedupe-per-server': { in: 'leader-crash', by: 'exactly-once' },
-  'rooms new-id-on-resend': { in: 'drain', by: 'exactly-once' },
-  'rooms numbers-used-again': { in: 'drain', by: 'persisted' },
-  'rooms fetch-before-subscribe': {
+  'raft-chat dedupe-per-server': { in: 'leader-crash', by: 'exactly-once' },
+  'raft-chat new-id-on-resend': { in: 'drain', by: 'exactly-once' },
+  'raft-chat numbers-used-again': { in: 'drain', by: 'persisted' },
+  'raft-chat fetch-before-subscribe': {
     in: 'membership',
     // Joins and leaves overtake the slow response to a lookup.
     set: ['network={ latency: zone, straggle: 20%, straggle-delay: 20ms..200ms }'],
     by: 'all-or-nothing',
   },
-  'rooms resume-from-newest': { in: 'test/support/fixtures/scenarios/pages.yaml', by: 'all-or-nothing', within: rare },
-  'rooms short-page-is-end': { in: 'test/support/fixtures/scenarios/pages.yaml', by: 'all-or-nothing' },
-  'rooms old-link-delivers': { in: 'slow-readers', by: 'exactly-once' },
-  'rooms two-links-share': {
+  'raft-chat resume-from-newest': {
+    in: 'test/support/fixtures/scenarios/pages.yaml',
+    by: 'all-or-nothing',
+    within: rare,
+  },
+  'raft-chat short-page-is-end': { in: 'test/support/fixtures/scenarios/pages.yaml', by: 'all-or-nothing' },
+  'raft-chat old-link-delivers': { in: 'slow-readers', by: 'exactly-once' },
+  'raft-chat two-links-share': {
     in: 'half-open',
     // Each client returns to the gateway that knows its old connection.
     set: ['topology={ replicas: 1, gateways: 1, clients: 4, rooms: 1 }'],
     by: 'all-or-nothing',
   },
-  'rooms drop-when-full': { in: 'slow-readers', by: 'all-or-nothing' },
-  'rooms votes-for-stale-logs': { ...staleCandidate, by: 'persisted' },
-  'rooms counts-before-own-sync': { in: 'leader-crash', by: 'persisted' },
-  'rooms acknowledges-before-sync': { in: 'power-loss', by: 'persisted' },
-  'rooms applies-repeats': { in: 'leader-crash', by: 'exactly-once' },
-  'rooms ignores-sync-error': {
+  'raft-chat drop-when-full': { in: 'slow-readers', by: 'all-or-nothing' },
+  'raft-chat votes-for-stale-logs': { ...staleCandidate, by: 'persisted' },
+  'raft-chat counts-before-own-sync': { in: 'leader-crash', by: 'persisted' },
+  'raft-chat acknowledges-before-sync': { in: 'power-loss', by: 'persisted' },
+  'raft-chat applies-repeats': { in: 'leader-crash', by: 'exactly-once' },
+  'raft-chat ignores-sync-error': {
     ...failingDisk('fail-sync: 10%'),
     by: 'persisted',
     ...without('failSyncPpm'),
   },
-  'rooms syncs-again': { ...failingDisk('fail-sync: 10%'), by: 'persisted', ...without('failSyncPpm') },
-  'rooms ignores-write-error': {
+  'raft-chat syncs-again': { ...failingDisk('fail-sync: 10%'), by: 'persisted', ...without('failSyncPpm') },
+  'raft-chat ignores-write-error': {
     ...failingDisk('fail-write: 10%'),
     by: 'persisted',
     ...without('failWritePpm'),
   },
-  'rooms believes-the-cache': { ...failingDisk('fail-sync: 10%'), by: 'persisted', ...without('failSyncPpm') },
-  'rooms unreadable-is-empty': {
+  'raft-chat believes-the-cache': { ...failingDisk('fail-sync: 10%'), by: 'persisted', ...without('failSyncPpm') },
+  'raft-chat unreadable-is-empty': {
     ...failingDisk('fail-read: 10%', 'settings={ segmentBytes: 1024 }'),
     by: 'persisted',
     within: rare,
     ...without('failReadPpm'),
   },
-  'rooms snapshot-without-directory-sync': { in: 'small-log', by: 'all-or-nothing' },
-  'rooms nonce-from-wall-clock': {
+  'raft-chat snapshot-without-directory-sync': { in: 'small-log', by: 'all-or-nothing' },
+  'raft-chat nonce-from-wall-clock': {
     in: 'wall-clocks',
     set: [
       'faults=[{ at: 0s, clock-freeze: c1, clock: wall, for: 3s }, { every: 400ms..900ms, crash: c1, restart: 10ms..100ms }]',
@@ -264,20 +268,20 @@ export const aims: Readonly<Record<string, Aim>> = {
     by: 'persisted',
     ...withoutActs('clock-freeze'),
   },
-  'rooms nonce-outlives-process': { in: 'stragglers', by: 'persisted', ...withoutActs('crash') },
-  'rooms expires-by-wall-clock': {
+  'raft-chat nonce-outlives-process': { in: 'stragglers', by: 'persisted', ...withoutActs('crash') },
+  'raft-chat expires-by-wall-clock': {
     in: 'wall-clocks',
     by: 'all-or-nothing',
     within: rare,
     ...withoutActs('clock-step'),
   },
-  'rooms takes-former-answer': {
+  'raft-chat takes-former-answer': {
     ...restartedClients('network={ latency: zone, straggle: 20%, straggle-delay: 20ms..500ms }'),
     by: 'persisted',
     within: rare,
     ...withoutActs('crash'),
   },
-  'rooms old-link-acknowledges': {
+  'raft-chat old-link-acknowledges': {
     ...restartedClients(
       'network={ latency: zone, loss: 2%, straggle: 20%, straggle-delay: 20ms..500ms }',
       'settings={ window: 4, page: 2, cache: 2 }',
@@ -285,15 +289,15 @@ export const aims: Readonly<Record<string, Aim>> = {
     by: 'all-or-nothing',
     ...withoutActs('crash'),
   },
-  'rooms gateway-numbers-repeat': {
+  'raft-chat gateway-numbers-repeat': {
     in: 'stragglers',
     by: 'all-or-nothing',
     within: rare,
     ...withoutActs('crash'),
   },
-  'rooms late-page-follows': { in: 'test/support/fixtures/scenarios/pages.yaml', by: 'ordered' },
-  'rooms waits-for-everyone': { in: 'server-replaced', by: 'liveness', ...withoutActs('wipe') },
-  'rooms waits-for-lost-entries': {
+  'raft-chat late-page-follows': { in: 'test/support/fixtures/scenarios/pages.yaml', by: 'ordered' },
+  'raft-chat waits-for-everyone': { in: 'server-replaced', by: 'liveness', ...withoutActs('wipe') },
+  'raft-chat waits-for-lost-entries': {
     in: 'rot',
     set: [
       'topology={ shards: 1, replicas: 3, gateways: 1, clients: 4, rooms: 1 }',
@@ -308,24 +312,24 @@ export const aims: Readonly<Record<string, Aim>> = {
     within: rare,
     ...withoutActs('rot'),
   },
-  'rooms answers-every-response': {
+  'raft-chat answers-every-response': {
     in: 'steady',
     set: ['topology={ replicas: 3, gateways: 1, clients: 4, rooms: 1 }', 'disk.latency=hdd', 'network.duplicate=1%'],
     by: 'liveness',
   },
-  'rooms change-never-ends': {
+  'raft-chat change-never-ends': {
     in: 'steady',
     set: ['operations=[{ at: 300ms, node: s1r1, command: voters, arguments: { replicas: 1 2 } }]'],
     by: 'contract',
   },
-  'rooms drops-second-command': {
+  'raft-chat drops-second-command': {
     in: 'steady',
     set: [
       'operations=[{ at: 300ms, node: s1r1, command: voters, arguments: { replicas: 1 2 } }, { at: 320ms, node: s1r1, command: voters, arguments: { replicas: 1 3 } }]',
     ],
     by: 'commands-applied',
   },
-  'rooms old-voters-after-change': { in: 'grow-shrink', by: 'persisted' },
+  'raft-chat old-voters-after-change': { in: 'grow-shrink', by: 'persisted' },
   'zab epoch-before-history': {
     in: 'test/support/fixtures/scenarios/zab-half-stored.yaml',
     by: 'persisted',

@@ -19,7 +19,7 @@ export function countsWith(given: Partial<RunResult['counts']> = {}): RunResult[
 export function resultWith(given: Partial<RunResult> = {}, expect: Scenario['expect'] = { kind: 'passed' }): RunResult {
   const facts: Omit<RunResult, 'verdict' | 'questions'> = {
     scenario: 'leader-crash',
-    protocol: 'rooms',
+    protocol: 'raft-chat',
     mutant: null,
     model: defaultModel,
     guarantees: completeGuarantees({}),
@@ -149,7 +149,7 @@ export function scenarioWith(expect: Scenario['expect'], seed = '1'): Scenario {
     name: 'leader-crash',
     summary: 'The leader of a shard crashes in mid-broadcast.',
     seed,
-    protocol: 'rooms',
+    protocol: 'raft-chat',
     mutant: undefined,
     guarantees: completeGuarantees({}),
     topology: {

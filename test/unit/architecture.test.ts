@@ -71,7 +71,7 @@ const exemptions: readonly Exemption[] = [
   exempt('src/run/trace.ts', 'Object.entries', 'names the changed settings in the order of the case'),
   exempt('src/run/setup/simulator-config.ts', 'Object.entries', 'completes settings by name'),
   exempt('src/run/facts/unmet.ts', 'Object.entries', 'reports counts in the order of the scenario file'),
-  exempt('src/protocols/rooms/mutants.ts', 'Object.entries', 'makes each mutant of a table'),
+  exempt('src/protocols/raft-chat/mutants.ts', 'Object.entries', 'makes each mutant of a table'),
   exempt('src/scenario/values/fields.ts', 'Object.keys', 'lists keys in the order of the schema'),
   exempt('src/scenario/schema.ts', 'Object.entries', 'lists keys in the order of the schema'),
   exempt('src/scenario/case-data.ts', 'Object.entries', 'prints keys in the order in which it lists them'),
@@ -166,16 +166,16 @@ describe('the checker sees', () => {
 
   it.each([
     [
-      'src/protocols/rooms/client.ts',
+      'src/protocols/raft-chat/client.ts',
       `import { x } from '../../simulator/node.ts';`,
       '1 imports: imports simulator/node.ts',
     ],
     [
-      'src/protocols/rooms/client.ts',
+      'src/protocols/raft-chat/client.ts',
       `import type { X } from '../../simulator/node.ts';`,
       '1 imports: imports simulator/node.ts',
     ],
-    ['src/protocols/rooms/a.ts', `import '../newsfeed/b.ts';`, '1 imports: imports protocols/newsfeed/b.ts'],
+    ['src/protocols/raft-chat/a.ts', `import '../newsfeed/b.ts';`, '1 imports: imports protocols/newsfeed/b.ts'],
     ['src/simulator/nodes/node.ts', `import { x } from '../../checker/x.ts';`, '1 imports: imports checker/x.ts'],
     ['src/simulator/nodes/node.ts', `export * from '../../run/x.ts';`, '1 imports: imports run/x.ts'],
     ['src/checker/x.ts', `export { type Y } from '../simulator/x.ts';`, '1 imports: imports simulator/x.ts'],
@@ -239,7 +239,7 @@ describe('the checker sees', () => {
 describe('the checker lets pass', () => {
   it.each([
     [
-      'src/protocols/rooms/a.ts',
+      'src/protocols/raft-chat/a.ts',
       `import { x } from './log/b.ts'; import { makeMessage } from '../../contract/index.ts';`,
     ],
     ['src/simulator/random/hash.ts', `import seedrandom from 'seedrandom';`],

@@ -1,7 +1,7 @@
 # yaml-language-server: $schema=../../scenario.schema.json
 name: burst-at-reconnect
 summary: A client sends a burst just while another one catches up; no message may fall between history and live stream.
-protocol: rooms
+protocol: raft-chat
 topology: { replicas: 3, gateways: 2, clients: 3, rooms: 1 }
 workload: { broadcasts: 30, every: 100ms, alphabet: unicode }
 faults:

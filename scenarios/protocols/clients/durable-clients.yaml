@@ -1,7 +1,7 @@
 # yaml-language-server: $schema=../../scenario.schema.json
 name: durable-clients
 summary: Half of the clients store on a disk what they have read, and lose power at any moment; none may skip or repeat a message.
-protocol: rooms
+protocol: raft-chat
 seed: 5
 topology: { shards: 1, replicas: 3, gateways: 2, clients: 8, rooms: 2 }
 settings: { durable: 4, storeBytes: 1024, window: 4, page: 2 }

@@ -1,7 +1,7 @@
 # yaml-language-server: $schema=../../scenario.schema.json
 name: first-message
 summary: A client disconnects each time before its first message arrives; in the end it must still get every message.
-protocol: rooms
+protocol: raft-chat
 topology: { shards: 1, replicas: 3, gateways: 2, clients: 6, rooms: { general: { members: 3 }, random: {} } }
 settings: { page: 1, window: 1, cache: 2 }
 network: { latency: zone, loss: 1%, reorder: 2% }

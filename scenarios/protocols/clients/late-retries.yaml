@@ -1,7 +1,7 @@
 # yaml-language-server: $schema=../../scenario.schema.json
 name: late-retries
 summary: Answers get lost, and clients retry after the room has forgotten their session; no message may appear twice.
-protocol: rooms
+protocol: raft-chat
 topology: { shards: 1, replicas: 3, gateways: 2, clients: 8, rooms: 1 }
 settings: { sessions: 10, requestsPerPacket: 3 }
 network: { latency: zone, loss: 1%, duplicate: 2% }

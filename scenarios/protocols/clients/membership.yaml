@@ -1,7 +1,7 @@
 # yaml-language-server: $schema=../../scenario.schema.json
 name: membership
 summary: Clients join, leave and reconnect all the time; each must get exactly the messages of its time as a member.
-protocol: rooms
+protocol: raft-chat
 topology:
   shards: 2
   replicas: 3

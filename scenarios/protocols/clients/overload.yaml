@@ -1,7 +1,7 @@
 # yaml-language-server: $schema=../../scenario.schema.json
 name: overload
 summary: The disks of a shard stall, so that it gets more requests than it can take; it must reject some and recover by itself.
-protocol: rooms
+protocol: raft-chat
 topology: { shards: 1, replicas: 3, gateways: 2, clients: 12, rooms: 2 }
 settings: { waiting: 8, requestsPerPacket: 2, outbox: 16, append: 4, maxNewConnections: 2 }
 network: { latency: zone, loss: 1% }

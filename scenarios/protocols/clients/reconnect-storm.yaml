@@ -1,7 +1,7 @@
 # yaml-language-server: $schema=../../scenario.schema.json
 name: reconnect-storm
 summary: All clients lose their connection at once and return within milliseconds; the room must go on, and nobody may miss a message.
-protocol: rooms
+protocol: raft-chat
 topology: { shards: 2, replicas: 3, gateways: 3, clients: 24, rooms: 3 }
 settings: { page: 8, window: 32, cache: 8, maxNewConnections: 4 }
 network: { latency: { client-server: mobile }, loss: 2%, duplicate: 2%, reorder: 3% }

@@ -1,7 +1,7 @@
 # yaml-language-server: $schema=../../scenario.schema.json
 name: reconnects
 summary: Clients lose their connection and broadcast while they are offline; each message must arrive once they are back.
-protocol: rooms
+protocol: raft-chat
 topology: { shards: 1, replicas: 3, gateways: 2, clients: 8, rooms: 2 }
 network: { latency: zone, loss: 1%, duplicate: 1%, reorder: 2% }
 workload: { broadcasts: 200, every: 10ms..20ms }

@@ -1,7 +1,7 @@
 # yaml-language-server: $schema=../../scenario.schema.json
 name: slow-readers
 summary: Clients read slowly or not at all, and the room keeps few messages; they must delay nobody, and learn what they have missed.
-protocol: rooms
+protocol: raft-chat
 topology: { shards: 1, replicas: 3, gateways: 2, clients: 8, rooms: 2, retention: 15 }
 settings: { page: 3, window: 4, cache: 8 }
 network: { latency: zone, loss: 0.5% }

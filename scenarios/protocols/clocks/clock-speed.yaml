@@ -1,7 +1,7 @@
 # yaml-language-server: $schema=../../scenario.schema.json
 name: clock-speed
 summary: Clocks run fast or slow, or stand still, and timers with them; a leader that wakes up late must not answer as if it still led.
-protocol: rooms
+protocol: raft-chat
 topology: { shards: 1, replicas: 3, gateways: 2, clients: 8, rooms: 2 }
 network: { latency: zone, loss: 1% }
 

@@ -1,7 +1,7 @@
 # yaml-language-server: $schema=../../scenario.schema.json
 name: wall-clocks
 summary: Wall clocks are a minute off, jump and stand still; nothing may depend on the time of day.
-protocol: rooms
+protocol: raft-chat
 topology: { shards: 1, replicas: 3, gateways: 2, clients: 8, rooms: 2 }
 network: { latency: zone, loss: 1% }
 clocks: { skew: 1m }

@@ -1,7 +1,7 @@
 # yaml-language-server: $schema=../../scenario.schema.json
 name: lying-sync
 summary: Expected to fail. The disk of the only replica reports a sync as done and has written nothing; after a power loss acknowledged messages are gone.
-protocol: rooms
+protocol: raft-chat
 topology: { shards: 1, replicas: 1, gateways: 1, clients: 8, rooms: 2 }
 network: { latency: zone }
 disk: { latency: ssd, sector: 64B, lie: 2% }

@@ -2,7 +2,7 @@
 name: rot-of-last-batch
 seed: 7
 summary: Expected to fail. The last synced write of the only replica rots, which looks like a torn write that nobody was promised.
-protocol: rooms
+protocol: raft-chat
 topology: { shards: 1, replicas: 1, gateways: 1, clients: 6, rooms: 1 }
 network: { latency: zone }
 disk: { sector: 64B }

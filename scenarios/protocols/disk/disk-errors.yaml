@@ -2,7 +2,7 @@
 name: disk-errors
 seed: 12
 summary: Reads, writes and syncs fail, and disks stall and fill up; a replica whose disk has failed must be silent until it restarts.
-protocol: rooms
+protocol: raft-chat
 topology: { shards: 1, replicas: 3, gateways: 1, clients: 6, rooms: 2, retention: 20 }
 network: { latency: zone }
 disk: { latency: hdd, sector: 64B, fail-read: 3%, fail-write: 3%, fail-sync: 5% }

@@ -1,7 +1,7 @@
 # yaml-language-server: $schema=../../scenario.schema.json
 name: power-loss-after-sync
 summary: Power fails right after a sync, before the process learns of it; what is on the disk must count after the restart.
-protocol: rooms
+protocol: raft-chat
 topology: { shards: 1, replicas: 3, gateways: 1, clients: 6, rooms: 2 }
 network: { latency: zone, duplicate: 1% }
 disk: { sector: 64B }

@@ -2,7 +2,7 @@
 name: power-loss
 seed: 5
 summary: Power fails at a minority of five replicas, and sometimes at all of them; what a majority has synced must still be there.
-protocol: rooms
+protocol: raft-chat
 topology: { shards: 1, replicas: 5, gateways: 2, clients: 8, rooms: 2 }
 network: { latency: zone, loss: 1% }
 

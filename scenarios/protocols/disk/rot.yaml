@@ -1,7 +1,7 @@
 # yaml-language-server: $schema=../../scenario.schema.json
 name: rot
 summary: Bits rot in the files of one of three replicas; it must repair its log from the others before it leads or counts.
-protocol: rooms
+protocol: raft-chat
 topology: { shards: 1, replicas: 3, gateways: 1, clients: 6, rooms: 2 }
 network: { latency: zone, loss: 1% }
 disk: { sector: 64B }

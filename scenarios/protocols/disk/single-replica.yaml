@@ -2,7 +2,7 @@
 name: single-replica
 seed: 3
 summary: A shard has one replica, which crashes and loses power again and again; all that it acknowledged must be on its disk.
-protocol: rooms
+protocol: raft-chat
 topology: { shards: 1, replicas: 1, gateways: 1, clients: 8, rooms: 2 }
 network: { latency: zone, loss: 1% }
 disk: { latency: hdd, sector: 64B }

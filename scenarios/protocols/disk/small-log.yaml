@@ -2,7 +2,7 @@
 name: small-log
 seed: 2
 summary: Power fails while every batch begins a new file and snapshots never stop; no order of writes, renames and removals may lose a message.
-protocol: rooms
+protocol: raft-chat
 
 # Each batch is a file of its own, and a snapshot follows every second one. Almost nothing stays in memory.
 topology: { shards: 1, replicas: 3, gateways: 1, clients: 4, rooms: 1, retention: 2 }

@@ -1,7 +1,7 @@
 # yaml-language-server: $schema=../../scenario.schema.json
 name: snapshots
 summary: Replicas that were down get a snapshot in small chunks, while newer ones are taken; all must end with the same messages.
-protocol: rooms
+protocol: raft-chat
 topology: { shards: 1, replicas: 3, gateways: 1, clients: 6, rooms: 2, retention: 10 }
 network: { latency: zone, loss: 2%, reorder: 2%, duplicate: 1% }
 disk: { sector: 64B }

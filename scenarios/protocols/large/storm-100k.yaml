@@ -1,7 +1,7 @@
 # yaml-language-server: $schema=../../scenario.schema.json
 name: storm-100k
 summary: Two gateways with 10,000 clients each crash at once; all clients must reconnect and miss nothing.
-protocol: rooms
+protocol: raft-chat
 large: true
 topology: { shards: 1, replicas: 3, gateways: 10, clients: 100000, rooms: 1 }
 settings: { batchUs: 200000, helloUs: 5000000, retryUs: 600000 }

@@ -1,7 +1,7 @@
 # yaml-language-server: $schema=../../scenario.schema.json
 name: clogs
 summary: Links hold packets back and release them all at once; late packets must change nothing.
-protocol: rooms
+protocol: raft-chat
 topology: { shards: 1, replicas: 3, gateways: 2, clients: 8, rooms: 2 }
 network: { latency: zone, loss: 0.5% }
 workload: { broadcasts: 200, every: 10ms..20ms, reads: 20 }

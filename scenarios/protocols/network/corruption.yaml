@@ -1,7 +1,7 @@
 # yaml-language-server: $schema=../../scenario.schema.json
 name: corruption
 summary: Bits flip in one packet of fifty; the codec must refuse each of them.
-protocol: rooms
+protocol: raft-chat
 topology: { shards: 1, replicas: 3, gateways: 2, clients: 8, rooms: 2 }
 
 # Packets are encoded to bytes. What the codec refuses is lost.

@@ -1,7 +1,7 @@
 # yaml-language-server: $schema=../../scenario.schema.json
 name: flaky-network
 summary: Every link loses, duplicates and reorders packets all the time; every message still arrives once and in order.
-protocol: rooms
+protocol: raft-chat
 topology: { shards: 1, replicas: 3, gateways: 2, clients: 8, rooms: 2 }
 
 # A retry is a packet too, and may be lost or duplicated again.

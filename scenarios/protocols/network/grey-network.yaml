@@ -1,7 +1,7 @@
 # yaml-language-server: $schema=../../scenario.schema.json
 name: grey-network
 summary: The links of servers are slow and lossy for a while, but not dead; messages must still arrive.
-protocol: rooms
+protocol: raft-chat
 topology: { shards: 1, replicas: 3, gateways: 2, clients: 8, rooms: 2 }
 network: { latency: zone, loss: 0.5% }
 workload: { broadcasts: 300, every: 10ms..20ms, reads: 20 }

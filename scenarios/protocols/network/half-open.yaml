@@ -1,7 +1,7 @@
 # yaml-language-server: $schema=../../scenario.schema.json
 name: half-open
 summary: The link of a client dies in one direction; the client must notice, connect again and miss nothing.
-protocol: rooms
+protocol: raft-chat
 topology: { shards: 1, replicas: 3, gateways: 2, clients: 8, rooms: 2 }
 network: { latency: zone, loss: 1% }
 workload: { broadcasts: 300, every: 10ms..20ms }

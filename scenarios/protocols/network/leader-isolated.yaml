@@ -1,7 +1,7 @@
 # yaml-language-server: $schema=../../scenario.schema.json
 name: leader-isolated
 summary: The leader is cut off from the other replicas while clients still reach it; it must not answer them.
-protocol: rooms
+protocol: raft-chat
 topology: { shards: 1, replicas: 3, gateways: 2, clients: 8, rooms: 2 }
 network: { latency: zone, loss: 1%, duplicate: 1%, reorder: 1% }
 workload: { broadcasts: 400, every: 5ms..15ms, reads: 60 }

@@ -1,7 +1,7 @@
 # yaml-language-server: $schema=../../scenario.schema.json
 name: partition
 summary: The network splits into halves with a bridge, into rings, and on links that flap; only a majority may go on.
-protocol: rooms
+protocol: raft-chat
 topology: { shards: 1, replicas: 3, gateways: 2, clients: 8, rooms: 2 }
 network: { latency: zone, loss: 0.5% }
 workload: { broadcasts: 200, every: 10ms..20ms, reads: 20 }

@@ -1,7 +1,7 @@
 # yaml-language-server: $schema=../../scenario.schema.json
 name: stale-routes
 summary: Gateways that were cut off or frozen use old routes; their requests must still reach the right shard and leader.
-protocol: rooms
+protocol: raft-chat
 topology: { shards: 2, replicas: 3, gateways: 3, clients: 9, rooms: 3 }
 network: { latency: zone, loss: 1% }
 workload: { broadcasts: 400, every: 5ms..15ms, reads: 40 }

@@ -1,7 +1,7 @@
 # yaml-language-server: $schema=../../scenario.schema.json
 name: stragglers
 summary: Duplicates of packets arrive seconds or minutes late, when their term, link or session is over; they must change nothing.
-protocol: rooms
+protocol: raft-chat
 topology: { shards: 1, replicas: 3, gateways: 2, clients: 6, rooms: 2 }
 settings: { sessions: 20 }
 network: { latency: zone, straggle: 4%, straggle-delay: 300ms..2m }

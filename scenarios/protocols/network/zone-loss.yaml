@@ -2,7 +2,7 @@
 name: zone-loss
 seed: 5
 summary: Servers and clients stand in three zones, and one zone after the other is cut off or loses power; the room must go on.
-protocol: rooms
+protocol: raft-chat
 topology: { shards: 1, replicas: 3, gateways: 3, clients: 9, rooms: 2 }
 workload: { broadcasts: 300, every: 10ms..30ms, reads: 20 }
 

@@ -1,7 +1,7 @@
 # yaml-language-server: $schema=../../scenario.schema.json
 name: drain
 summary: Gateways are drained and return one after the other; their clients must move to another gateway and miss nothing.
-protocol: rooms
+protocol: raft-chat
 topology: { shards: 1, replicas: 3, gateways: 3, clients: 9, rooms: 2 }
 network: { latency: zone, loss: 1%, duplicate: 1%, reorder: 1% }
 workload: { broadcasts: 300, every: 5ms..15ms, membership: 20 }

@@ -1,7 +1,7 @@
 # yaml-language-server: $schema=../../scenario.schema.json
 name: figure-8
 summary: Leaders lose power one after the other, with entries that few replicas have (figure 8 of the Raft paper); no committed message may be lost.
-protocol: rooms
+protocol: raft-chat
 topology: { shards: 1, replicas: 3, gateways: 1, clients: 6, rooms: 1 }
 network: { latency: zone, loss: 2%, reorder: 2% }
 disk: { latency: ssd }

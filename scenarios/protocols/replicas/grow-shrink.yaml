@@ -2,7 +2,7 @@
 name: grow-shrink
 seed: 2
 summary: A shard grows from one replica to five and shrinks to one again, while leaders crash; no message may be lost.
-protocol: rooms
+protocol: raft-chat
 topology: { shards: 1, replicas: 1, gateways: 2, clients: 8, rooms: 2 }
 network: { latency: zone, loss: 1%, duplicate: 1%, reorder: 1% }
 workload: { broadcasts: 500, every: 5ms..15ms, reads: 20 }

@@ -1,7 +1,7 @@
 # yaml-language-server: $schema=../../scenario.schema.json
 name: heal-quorum
 summary: At the end only a majority of the replicas is healed, and the others stay broken for good; all messages still arrive.
-protocol: rooms
+protocol: raft-chat
 topology: { shards: 1, replicas: 3, gateways: 1, clients: 8, rooms: 2 }
 network: { latency: zone, loss: 1%, duplicate: 1%, reorder: 1% }
 disk: { latency: hdd, sector: 64B }

@@ -1,7 +1,7 @@
 # yaml-language-server: $schema=../../scenario.schema.json
 name: leader-crash
 summary: The leader of a shard crashes again and again while people talk; another replica must take over within two seconds.
-protocol: rooms
+protocol: raft-chat
 topology: { shards: 1, replicas: 3, gateways: 2, clients: 12, rooms: 3 }
 network: { latency: zone, loss: 1%, duplicate: { client-server: 0.5% } }
 workload: { broadcasts: 400, every: 5ms..15ms, reads: 20, membership: 10 }

@@ -1,7 +1,7 @@
 # yaml-language-server: $schema=../../scenario.schema.json
 name: move
 summary: Rooms move between two shards and back while leaders crash; members, messages and unfinished requests must move with them.
-protocol: rooms
+protocol: raft-chat
 topology: { shards: 2, replicas: 3, gateways: 2, clients: 8, rooms: 3 }
 settings: { append: 4, cache: 16 }
 network: { latency: zone, loss: 1%, duplicate: 1%, reorder: 1% }

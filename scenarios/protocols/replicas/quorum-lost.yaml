@@ -2,7 +2,7 @@
 name: quorum-lost
 seed: 2
 summary: Two of three replicas go down for good; the room must stand still, because no majority is left.
-protocol: rooms
+protocol: raft-chat
 topology: { shards: 1, replicas: 3, gateways: 1, clients: 8, rooms: 2 }
 network: { latency: zone, loss: 1%, duplicate: 1%, reorder: 1% }
 disk: { latency: hdd, sector: 64B }

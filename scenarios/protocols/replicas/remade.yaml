@@ -1,7 +1,7 @@
 # yaml-language-server: $schema=../../scenario.schema.json
 name: remade
 summary: A room is deleted and created again while a replica is down; the new room must have nothing of the old one.
-protocol: rooms
+protocol: raft-chat
 topology: { shards: 1, replicas: 3, gateways: 2, clients: 6, rooms: 2 }
 network: { latency: zone, loss: 1%, duplicate: 1%, reorder: 1% }
 workload: { broadcasts: 300, every: 5ms..15ms, reads: 20, rejected: 60% }

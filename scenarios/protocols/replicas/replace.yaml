@@ -1,7 +1,7 @@
 # yaml-language-server: $schema=../../scenario.schema.json
 name: replace
 summary: Two disks are wiped, one after the other, and a spare replaces each replica; no message may be lost.
-protocol: rooms
+protocol: raft-chat
 topology: { shards: 1, replicas: 3, gateways: 2, clients: 8, rooms: 2 }
 network: { latency: zone, loss: 1% }
 disk: { latency: ssd, sector: 64B }

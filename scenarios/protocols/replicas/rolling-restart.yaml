@@ -1,7 +1,7 @@
 # yaml-language-server: $schema=../../scenario.schema.json
 name: rolling-restart
 summary: Each replica is drained and restarted in turn; a leader must hand over before it goes, so that nobody waits for an election.
-protocol: rooms
+protocol: raft-chat
 topology: { shards: 1, replicas: 3, gateways: 2, clients: 8, rooms: 2 }
 network: { latency: zone, loss: 0.5% }
 workload: { broadcasts: 400, every: 5ms..15ms, reads: 20 }

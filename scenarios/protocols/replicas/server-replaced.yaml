@@ -1,7 +1,7 @@
 # yaml-language-server: $schema=../../scenario.schema.json
 name: server-replaced
 summary: The machine of the leader is gone for good, and a spare replaces it; within 20 seconds nobody may miss a message.
-protocol: rooms
+protocol: raft-chat
 topology: { shards: 1, replicas: 3, gateways: 2, clients: 12, rooms: 3 }
 settings: { spares: 1 }
 network: { latency: zone, loss: 1% }

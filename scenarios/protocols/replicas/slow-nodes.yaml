@@ -1,7 +1,7 @@
 # yaml-language-server: $schema=../../scenario.schema.json
 name: slow-nodes
 summary: Replicas, gateways and clients take milliseconds for each packet, so that packets queue; slow nodes delay messages and lose none.
-protocol: rooms
+protocol: raft-chat
 topology: { shards: 1, replicas: 3, gateways: 2, clients: 8, rooms: 2 }
 network: { latency: zone, loss: 1%, duplicate: 1%, reorder: 1% }
 disk: { latency: hdd, sector: 64B }

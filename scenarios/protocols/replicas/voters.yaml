@@ -2,7 +2,7 @@
 name: voters
 seed: 2
 summary: Operators change the voters faster than a change can finish, while everything else fails too; there must never be two majorities.
-protocol: rooms
+protocol: raft-chat
 topology: { shards: 1, replicas: 3, gateways: 2, clients: 6, rooms: 2 }
 network: { latency: zone, loss: 3%, duplicate: 3%, reorder: 3%, straggle: 1%, straggle-delay: 1s..5s }
 disk: { latency: ssd, sector: 64B }

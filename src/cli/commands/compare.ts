@@ -52,7 +52,7 @@ export const compareCommand = defineCommand({
     { syntax: '[protocol...]', help: 'names or files, each as PROTOCOL[+MUTANT] (default: all built-in protocols)' },
   ],
   options: compareOptions,
-  example: 'tutti compare ./my-protocol.ts skeen rooms',
+  example: 'tutti compare ./my-protocol.ts skeen raft-chat',
   details: `Each protocol is tested for all guarantees under the same three fault models, whatever it claims and assumes.
 The exit code is 0 even if a guarantee is violated. It is 2 for wrong options, 3 if a cell of the table is
 inconclusive, and 130 after an interrupt.`,

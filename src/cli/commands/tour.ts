@@ -78,7 +78,7 @@ async function showNewsfeed(terminal: Terminal): Promise<void> {
     '1. A gateway crashes in a gossip newsfeed, in a chat shaped like Slack, and in a chat on Raft.',
     terminal,
   );
-  for (const protocol of ['newsfeed', 'channel-servers', 'rooms']) {
+  for (const protocol of ['newsfeed', 'channel-servers', 'raft-chat']) {
     const run = simulate({ ...gatewayCrash, protocol });
     const outcome = run.finding?.description ?? `${formatCount(run.deliveries)} deliveries`;
     terminal.print(verdictText({ verdict: run.verdict, subject: protocol, outcome }, terminal.colors));

@@ -12,10 +12,10 @@ import {
   type Process,
   type Protocol,
 } from '../../contract/index.ts';
-import { Client } from '../../protocols/rooms/client/client.ts';
-import { correctRules } from '../../protocols/rooms/state/rules.ts';
-import type { Settings } from '../../protocols/rooms/state/settings.ts';
-import { codec as roomsCodec } from '../../protocols/rooms/wire/codec.ts';
+import { Client } from '../../protocols/raft-chat/client/client.ts';
+import { correctRules } from '../../protocols/raft-chat/state/rules.ts';
+import type { Settings } from '../../protocols/raft-chat/state/settings.ts';
+import { codec as roomsCodec } from '../../protocols/raft-chat/wire/codec.ts';
 import { realHost } from '../host.ts';
 import { Connections, loadSocketClass } from './connections.ts';
 import { maxIdBytes, topologyOf, type Welcome } from './login.ts';
@@ -64,7 +64,7 @@ export interface ConnectOptions {
   readonly onStatus?: (status: 'online' | 'offline' | 'closed', reason?: string) => void;
   /** The timeout of `connect`, in milliseconds. Default: 10,000. Reconnects have no timeout. */
   readonly timeoutMs?: number;
-  /** The cluster's protocol, if it is not `rooms`, the built-in Raft chat. Its client code must not use `host.disk`. */
+  /** The cluster's protocol, if it is not `raft-chat`, the built-in Raft chat. Its client code must not use `host.disk`. */
   readonly protocol?: Protocol;
   /** Receives all events that the protocol reports, for example to record them for `tutti check`. */
   readonly observer?: Partial<Observer>;
@@ -114,7 +114,7 @@ export async function connect(options: ConnectOptions): Promise<ChatClient> {
         if (isFinal) fail(description);
       },
       onWelcome(welcome) {
-        if (welcome.protocol !== (protocol?.name ?? 'rooms'))
+        if (welcome.protocol !== (protocol?.name ?? 'raft-chat'))
           return fail(`the cluster runs ${welcome.protocol}: pass that protocol to connect() in the option "protocol"`);
         const unknown = Object.keys(options.after ?? {}).find((room) => !welcome.topology.rooms.includes(room));
         if (unknown !== undefined)

@@ -34,9 +34,9 @@ export function starterSetupOf(prepared: PreparedScenario): Setup {
 export function shippedSetups(set?: readonly string[]): readonly Setup[] {
   const singles = Array.from(registry.keys(), (name) => starterSetupOf(prepareStarter(name, set)));
   const pair: Setup = {
-    name: 'newsfeed and rooms',
+    name: 'newsfeed and raft-chat',
     summary: 'Both chats get the same faults. Select gw2, crash it, and press Play.',
-    runs: singles.filter(({ name }) => name === 'newsfeed' || name === 'rooms').flatMap(({ runs }) => runs),
+    runs: singles.filter(({ name }) => name === 'newsfeed' || name === 'raft-chat').flatMap(({ runs }) => runs),
   };
   return [pair, ...singles];
 }

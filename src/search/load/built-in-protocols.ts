@@ -2,7 +2,7 @@ import type { Protocol } from '../../contract/index.ts';
 import { channelServers } from '../../protocols/channel-servers/index.ts';
 import { chatServer } from '../../protocols/chat-server/index.ts';
 import { newsfeed } from '../../protocols/newsfeed/index.ts';
-import { rooms } from '../../protocols/rooms/index.ts';
+import { raftChat } from '../../protocols/raft-chat/index.ts';
 import bestEffort from '../../protocols/textbook/best-effort.ts';
 import causal from '../../protocols/textbook/causal.ts';
 import chainReplication from '../../protocols/textbook/chain-replication.ts';
@@ -27,5 +27,5 @@ const textbook = [
 
 /** The protocols that come with tutti, by name. */
 export const registry: ReadonlyMap<string, Protocol> = new Map(
-  [newsfeed, ...textbook, chatServer, channelServers, rooms].map((protocol: Protocol) => [protocol.name, protocol]),
+  [newsfeed, ...textbook, chatServer, channelServers, raftChat].map((protocol: Protocol) => [protocol.name, protocol]),
 );

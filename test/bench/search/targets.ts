@@ -31,15 +31,15 @@ const cheapBugs = [
 ];
 
 const hardMutants = [
-  'rooms/bad-frame-is-end',
-  'rooms/commit-older-term-by-count',
-  'rooms/drops-second-command',
-  'rooms/epoch-before-history',
-  'rooms/gateway-numbers-repeat',
-  'rooms/nonce-from-wall-clock',
-  'rooms/one-majority-while-joint',
-  'rooms/stale-append-truncates',
-  'rooms/takes-former-answer',
+  'raft-chat/bad-frame-is-end',
+  'raft-chat/commit-older-term-by-count',
+  'raft-chat/drops-second-command',
+  'raft-chat/epoch-before-history',
+  'raft-chat/gateway-numbers-repeat',
+  'raft-chat/nonce-from-wall-clock',
+  'raft-chat/one-majority-while-joint',
+  'raft-chat/stale-append-truncates',
+  'raft-chat/takes-former-answer',
   'viewstamped-replication/truncates-before-state-transfer',
 ];
 

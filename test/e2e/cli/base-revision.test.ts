@@ -51,7 +51,7 @@ describe('the search of the base', () => {
 
   it('finds a scenario in a subfolder of a repository', async () => {
     const repository = (text: string) => temporaryFolder({ '.git': '', 'tutti.yaml': '', 'chat/tutti.yaml': text });
-    const searched = search(repository('protocol: typo'), join(repository('protocol: rooms'), 'chat'));
+    const searched = search(repository('protocol: typo'), join(repository('protocol: raft-chat'), 'chat'));
     await expect(searched).rejects.toThrow(/chat.tutti.yaml:1:\d+: in the base: .*typo/);
   });
 
@@ -88,7 +88,7 @@ describe('a file of the change', () => {
       const modules = { 'lib.ts': 'export {};', 'lib.mjs': 'export {};', 'lib.json': '{}' };
       const change = temporaryFolder({
         ...modules,
-        'tutti.yaml': 'protocol: rooms',
+        'tutti.yaml': 'protocol: raft-chat',
         'node_modules/store/index.js': '',
       });
       const base = join(change, 'base');
@@ -174,9 +174,9 @@ describe('a trial', () => {
   });
 
   it('keeps the drawn sizes and settings, but not those of the change', () => {
-    const roomsWith = (keys: string) => open(temporaryFolder({ 'tutti.yaml': `protocol: rooms\n${keys}` }));
-    const base = roomsWith('topology: { replicas: 5, members: 2 }');
-    const { scenario } = roomsWith('topology: { gateways: 3 }\nsettings: { page: 2 }');
+    const raftChatWith = (keys: string) => open(temporaryFolder({ 'tutti.yaml': `protocol: raft-chat\n${keys}` }));
+    const base = raftChatWith('topology: { replicas: 5, members: 2 }');
+    const { scenario } = raftChatWith('topology: { gateways: 3 }\nsettings: { page: 2 }');
     const topology = { gateways: 1, replicas: 1, shards: 2, members: 1 };
     const drawn = { ...caseOf(scenario), topology, settings: { page: 1, cache: 1, added: 1 } };
     expect(caseOnBase(drawn, scenario, base)).toEqual({

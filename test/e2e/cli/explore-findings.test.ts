@@ -75,7 +75,7 @@ it('a failure with large messages in its case replays', async () => {
 it('--for ends a run that would take hours, and that is no pass', async () => {
   startWallTime();
   const scenario =
-    '{ protocol: rooms, topology: { clients: 2000 }, workload: { broadcasts: 100000 }, limits: { events: 1000000000 } }';
+    '{ protocol: raft-chat, topology: { clients: 2000 }, workload: { broadcasts: 100000 }, limits: { events: 1000000000 } }';
   const { code, out } = await tuttiIn(temporaryFolder({ 'long.yaml': scenario }), [
     'explore',
     'long.yaml',

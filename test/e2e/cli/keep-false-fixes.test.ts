@@ -69,7 +69,7 @@ describe('the recorded case still fails', () => {
 
   it('so another protocol that passes is not kept', async () => {
     const { folder, file } = await failureOf(flood(ordered), burst);
-    const result = await tuttiIn(folder, ['keep', file, '--protocol', 'rooms']);
+    const result = await tuttiIn(folder, ['keep', file, '--protocol', 'raft-chat']);
     expect(result).toMatchObject({ code: 2, err: expect.stringContaining('nothing is kept') });
   });
 

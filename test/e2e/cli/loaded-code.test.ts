@@ -39,7 +39,7 @@ it('tutti run loads only the bundle, the contract, the protocols and three packa
   const files = loadedFiles(temporaryFolder(), 'dist/cli/main.js', 'run', 'scenarios/protocols/tiny.yaml');
   const expected = /^(dist\/(base|bundle|cli|contract|protocols)|node_modules\/(seedrandom|commander|chalk))\//;
   expect(files.filter((file) => !expected.test(file))).toEqual(['dist/clients/browser/texts.js']);
-  expect(files).toContain('dist/protocols/rooms/replica/leader.js');
+  expect(files).toContain('dist/protocols/raft-chat/replica/leader.js');
   expect(files).toContain('dist/contract/index.js');
 });
 

@@ -60,7 +60,7 @@ describe.skipIf(chromiumPath === undefined)('in Chromium', () => {
     expect(await failure.texts('.holds b')).toEqual(['exactly-once', 'all-or-nothing']);
   });
 
-  it('rooms survives the crash of its leader, and faults that break the newsfeed', async () => {
+  it('raft-chat survives the crash of its leader, and faults that break the newsfeed', async () => {
     const { click, texts, digests, save } = await open('play.html');
     expect(await texts('.findings b')).toEqual([]);
     const [leader] = await texts('.leader b');
@@ -69,8 +69,8 @@ describe.skipIf(chromiumPath === undefined)('in Chromium', () => {
     await click(/^c2,/, 'Split off', 'End');
     expect(await texts('.leader b')).toEqual([expect.not.stringMatching(`${leader}`)]);
     expect(await texts('[aria-label=newsfeed] .violated b')).toContain('all-or-nothing');
-    expect(await texts('[aria-label=rooms] .holds')).toHaveLength(4);
-    expect(await texts('[aria-label=rooms] .is-delivered')).toHaveLength(12);
+    expect(await texts('[aria-label=raft-chat] .holds')).toHaveLength(4);
+    expect(await texts('[aria-label=raft-chat] .is-delivered')).toHaveLength(12);
     expect(await replay(await save())).toMatchObject({ exitCode: 0, digest: (await digests())[1] });
   });
 

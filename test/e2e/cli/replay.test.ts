@@ -14,7 +14,7 @@ import { runProgram } from '../../support/user-project.ts';
 
 /** A mutant in the scenario that is aimed at it. */
 function aimed(mutant: string): readonly [string, string, PrepareOptions] {
-  const aim = aims[`rooms ${mutant}`]!;
+  const aim = aims[`raft-chat ${mutant}`]!;
   return [aim.in, '1', { mutant, ...(aim.set && { set: aim.set }) }];
 }
 

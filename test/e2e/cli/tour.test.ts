@@ -13,7 +13,7 @@ it('`npm start` shows the counts of a plan, a lost message, its replay, a fix th
   const env = { PATH: process.env.PATH, HOME: process.env.HOME, TMPDIR: temp, TEMP: temp, NO_COLOR: '1' };
   const out = execSync('npm start', { cwd: folder, env, encoding: 'utf8' });
 
-  expect(out).toMatch(/atomic broadcast.*✗ newsfeed failed.*✓ channel-servers passed.*✓ rooms passed/s);
+  expect(out).toMatch(/atomic broadcast.*✗ newsfeed failed.*✓ channel-servers passed.*✓ raft-chat passed/s);
   expect(out).toMatch(/✓ large-room passed: 100,000 deliveries/);
   expect(out).toMatch(/^1\) A message is lost .*\(persisted\)$/m);
   expect(out).toMatch(/✗ chat failed: \d findings?, in 2 of .*✗ chat failed: reproduced/s);

@@ -7,7 +7,7 @@ import { clusterOf, readConfig, urlOf } from '../../../src/cluster/config.ts';
 import { initFolder } from '../../../src/cluster/data-folder.ts';
 import { type ServeOptions, serve } from '../../../src/cluster/server.ts';
 import type { Protocol } from '../../../src/contract/index.ts';
-import { rooms } from '../../../src/protocols/rooms/index.ts';
+import { raftChat } from '../../../src/protocols/raft-chat/index.ts';
 import { type CommandOptions, startTutti } from '../../support/command.ts';
 import { freePorts } from '../../support/free-ports.ts';
 import { temporaryFolder } from '../../support/temporary-folder.ts';
@@ -38,7 +38,7 @@ export type TestCluster = Awaited<ReturnType<typeof newCluster>>;
 export async function newCluster(
   changes: object = {},
   names = ['s1r1', 's1r2', 's1r3', 'gw1'],
-  protocol: Protocol = rooms,
+  protocol: Protocol = raftChat,
 ) {
   const folder = temporaryFolder();
   const file = join(folder, 'cluster.yaml');

@@ -3,7 +3,7 @@ import { join } from 'node:path';
 import { expect, it } from 'vitest';
 import { clusterOf, readConfig } from '../../../src/cluster/config.ts';
 import { serve } from '../../../src/cluster/server.ts';
-import { rooms } from '../../../src/protocols/rooms/index.ts';
+import { raftChat } from '../../../src/protocols/raft-chat/index.ts';
 import { temporaryFolder } from '../../support/temporary-folder.ts';
 
 const text = `cluster: test
@@ -20,7 +20,7 @@ users:
 
 /** The node has no data folder, so it never listens. */
 async function start(yaml: string, options = {}) {
-  const cluster = clusterOf(readConfig(join(temporaryFolder({ 'c.yaml': yaml }), 'c.yaml')), rooms);
+  const cluster = clusterOf(readConfig(join(temporaryFolder({ 'c.yaml': yaml }), 'c.yaml')), raftChat);
   await serve(cluster, cluster.servers[1]!, { log() {}, onListening() {}, signal: AbortSignal.abort(), ...options });
 }
 
@@ -61,5 +61,5 @@ it('--bind goes beyond loopback only with --insecure', async () => {
 it('refuses a protocol that assumes a perfect failure detector', () => {
   const config = readConfig(join(temporaryFolder({ 'c.yaml': text }), 'c.yaml'));
   const model = { failures: 'crash-stop', detector: 'perfect' } as const;
-  expect(() => clusterOf(config, { ...rooms, model })).toThrow('assumes a perfect failure detector');
+  expect(() => clusterOf(config, { ...raftChat, model })).toThrow('assumes a perfect failure detector');
 });

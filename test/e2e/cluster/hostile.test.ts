@@ -9,8 +9,8 @@ import { WebSocket } from 'ws';
 import { closeCodes, subprotocol } from '../../../src/cluster/client/login.ts';
 import { ByteWriter, frameOverheadBytes, writeFrame } from '../../../src/contract/bytes/index.ts';
 import { makeMessage } from '../../../src/contract/index.ts';
-import { codec } from '../../../src/protocols/rooms/wire/codec.ts';
-import type { Packet, PacketOf } from '../../../src/protocols/rooms/wire/packets.ts';
+import { codec } from '../../../src/protocols/raft-chat/wire/codec.ts';
+import type { Packet, PacketOf } from '../../../src/protocols/raft-chat/wire/packets.ts';
 import { newCluster, numbered, type TestCluster, tokenOf, until } from './cluster.ts';
 
 const room = 'general';

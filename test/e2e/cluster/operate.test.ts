@@ -1,4 +1,4 @@
-/** Ports, TLS, commands of operators, and other protocols than `rooms`. */
+/** Ports, TLS, commands of operators, and other protocols than `raft-chat`. */
 import { execFileSync } from 'node:child_process';
 import { once } from 'node:events';
 import { writeFileSync } from 'node:fs';
@@ -14,7 +14,7 @@ import { subprotocol } from '../../../src/cluster/client/login.ts';
 import type { Monitor } from '../../../src/cluster/monitor.ts';
 import type { Protocol } from '../../../src/contract/index.ts';
 import { chatServer } from '../../../src/protocols/chat-server/index.ts';
-import { rooms } from '../../../src/protocols/rooms/index.ts';
+import { raftChat } from '../../../src/protocols/raft-chat/index.ts';
 import { opensslPath } from '../../support/executables.ts';
 import { temporaryFolder } from '../../support/temporary-folder.ts';
 import { newCluster, secret, spawnTutti, tokenOf, until } from './cluster.ts';
@@ -147,7 +147,7 @@ it.each(['chat-server', './own.ts'])('the protocol %s runs, and survives a kill'
 });
 
 it('a protocol that throws while it checks a packet costs only the connection', async () => {
-  const cluster = await newCluster({}, undefined, { ...rooms, admits: () => expect.unreachable('bug') });
+  const cluster = await newCluster({}, undefined, { ...raftChat, admits: () => expect.unreachable('bug') });
   await cluster.start('gw1');
   const statuses: string[] = [];
   await cluster.join('ann', { onStatus: (status) => statuses.push(status) });

@@ -21,15 +21,15 @@ const validCalls = [
 ];
 
 const mistakes = [
-  ["simulate({ protocol: 'rooms', topolgy: { clients: 3 } })", "'topolgy' does not exist"],
-  ["simulate({ protocol: 'rooms', topology: { clients: 'many' } })", "not assignable to type 'number'"],
-  ["simulate({ protocol: 'rooms', faults: [{ at: true, crash: 'leader' }] })", "type 'Duration"],
+  ["simulate({ protocol: 'raft-chat', topolgy: { clients: 3 } })", "'topolgy' does not exist"],
+  ["simulate({ protocol: 'raft-chat', topology: { clients: 'many' } })", "not assignable to type 'number'"],
+  ["simulate({ protocol: 'raft-chat', faults: [{ at: true, crash: 'leader' }] })", "type 'Duration"],
   [
-    "simulate({ protocol: 'rooms', faults: [{ at: '1s', crsh: 'leader' }] })",
+    "simulate({ protocol: 'raft-chat', faults: [{ at: '1s', crsh: 'leader' }] })",
     "'crsh' does not exist in type 'ScenarioFault'",
   ],
-  ["explore([{ protocol: 'rooms', network: { loss: '1 percent' } }])", '1 percent'],
-  ["scenarios({ protocol: 'rooms', chaos: ['crashs'] })", 'crashes'],
+  ["explore([{ protocol: 'raft-chat', network: { loss: '1 percent' } }])", '1 percent'],
+  ["scenarios({ protocol: 'raft-chat', chaos: ['crashs'] })", 'crashes'],
 ] as const;
 
 it('the compiler takes each shipped scenario as an object, and explains mistakes', () => {

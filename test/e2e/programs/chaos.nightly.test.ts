@@ -119,7 +119,7 @@ it('a server that exits on every disk error is not stuck, because the errors beg
 });
 
 it('a list of classes also limits the faults of a protocol', () => {
-  const prepared = prepareScenario({ protocol: 'rooms', chaos: ['crashes', 'clocks'] }, {});
+  const prepared = prepareScenario({ protocol: 'raft-chat', chaos: ['crashes', 'clocks'] }, {});
   const cases = [...'23456789'].map((seed) => caseOfSeed(prepared, seed));
   expect(['crashes', 'clocks']).toEqual(expect.arrayContaining([...new Set(cases.flatMap(classesIn))]));
   expect(cases.flatMap(classesIn)).toContain('crashes');

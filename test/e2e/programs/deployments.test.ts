@@ -268,7 +268,7 @@ it.each([
   ['a can never start: a after b after a', { programs: { a: idleAfter('b'), b: idleAfter('a') } }],
   ['there is no server "redsi"; did you mean "redis"?', { programs: { a: idleAfter('redsi'), redis: late } }],
   ['there is no folder web', { programs: { a: { ...late, cwd: 'web' } } }],
-  ['`deploy` has no effect on protocols', { protocol: 'rooms', faults: [{ at: '1s', deploy: 'gateways' }] }],
+  ['`deploy` has no effect on protocols', { protocol: 'raft-chat', faults: [{ at: '1s', deploy: 'gateways' }] }],
 ])('rejects a scenario with: %s', (message, keys) => {
   expect(() => prepare(keys)).toThrow(message);
 });

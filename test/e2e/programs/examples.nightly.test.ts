@@ -20,7 +20,7 @@ describe('the programs of', () => {
 });
 
 it('tutti cluster serve fails its scenario if replicas acknowledge before they sync', () => {
-  const run = simulate('scenarios/protocols/cluster/rooms.yaml', {
+  const run = simulate('scenarios/protocols/cluster/raft-chat.yaml', {
     set: ['programs.s1r.args=[--mutant, ack-before-sync]'],
   });
   expect(run.findings[0]).toMatchObject({ kind: 'lost', property: 'persisted' });

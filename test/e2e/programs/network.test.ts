@@ -61,6 +61,6 @@ it('connections survive a disconnect only if it is silent', () => {
 });
 
 it('a protocol cannot disconnect silently', () => {
-  const keys = 'protocol: rooms, faults: [{ at: 1s, disconnect: client, silent: true }]';
+  const keys = 'protocol: raft-chat, faults: [{ at: 1s, disconnect: client, silent: true }]';
   expect(() => inlineScenario(keys)).toThrow('`silent` has no effect on protocols');
 });

@@ -70,7 +70,7 @@ describe('the adversary', () => {
   });
 
   it.each([
-    ['rooms', 24],
+    ['raft-chat', 24],
     ['viewstamped-replication', 8],
     ['uniform-reliable', 60],
   ])('is not needed to repeat a run of %s', (protocol, count) => {
@@ -96,7 +96,7 @@ describe('the adversary', () => {
     ['a corrupt log of the only node that two quorums share', 'bad-frame-is-end'],
     ['a change of voters that is cut off in its last round', 'change-without-joint'],
   ])('finds %s', (_, mutant) => {
-    const prepared = prepareScenario({ protocol: 'rooms', chaos: 'everything' }, { mutant });
+    const prepared = prepareScenario({ protocol: 'raft-chat', chaos: 'everything' }, { mutant });
     const fails = (seed: number) =>
       executeCase(prepared, caseOfSeed(prepared, String(seed))).result.verdict === 'failed';
     expect(Array.from({ length: 250 }, (_, nth) => 1 + nth).some(fails)).toBe(true);
@@ -164,7 +164,7 @@ describe('the adversary', () => {
   });
 
   it('gives commands', () => {
-    const prepared = prepareScenario({ protocol: 'rooms', chaos: 'everything' }, {});
+    const prepared = prepareScenario({ protocol: 'raft-chat', chaos: 'everything' }, {});
     expect(
       casesOf(prepared, 20).some((each) =>
         execute({ system: prepared, case: each }, {}).nemesis.adversaryOperations.some(
@@ -210,7 +210,7 @@ describe('the adversary', () => {
     [{ at: '1s', crash: 'chosen' }, 'but this fault has another timing'],
     [{ when: 'adversary', every: '1s', crash: 'chosen' }, '"every" cannot be used with "when"'],
   ] as const)('rejects %j', (fault, message) => {
-    expect(() => prepareScenario({ protocol: 'rooms', faults: [fault] }, {})).toThrow(message);
+    expect(() => prepareScenario({ protocol: 'raft-chat', faults: [fault] }, {})).toThrow(message);
   });
 
   it('rejects a timeout below a millisecond', () => {

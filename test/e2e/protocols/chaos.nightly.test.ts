@@ -17,7 +17,7 @@ function firstViolation(scenario: Parameters<typeof simulate>[0], property: stri
   throw new Error(`20 seeds do not violate ${property}`);
 }
 
-it.each(['rooms', 'chat-server'])('%s passes', (protocol) => {
+it.each(['raft-chat', 'chat-server'])('%s passes', (protocol) => {
   const runs = Array.from({ length: 4 }, (_, seed) => simulate({ protocol, chaos: 'everything' }, { seed }));
   // A run has a gap in its coverage if an operator deletes its only room early.
   expect(runs.filter((run) => withoutCoverageGaps(run).verdict !== 'passed')).toEqual([]);
@@ -53,6 +53,6 @@ it('finds the message that a plain Socket.IO chat loses', () => {
 
 it('a durable client delivers although its cursors alone exceed storeBytes', () => {
   const settings = { durable: 1, storeBytes: 64 };
-  const scenario = { summary: 'Many cursors.', protocol: 'rooms', topology: { clients: 1, rooms: 4 }, settings };
+  const scenario = { summary: 'Many cursors.', protocol: 'raft-chat', topology: { clients: 1, rooms: 4 }, settings };
   expect(simulate(scenario).verdict).toBe('passed');
 });

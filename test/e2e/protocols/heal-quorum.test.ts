@@ -1,7 +1,7 @@
 /** With `heal.mode: quorum`, a replica that stays broken may still be the leader. */
 
 import { expect, it } from 'vitest';
-import { rooms } from '../../../src/protocols/rooms/index.ts';
+import { raftChat } from '../../../src/protocols/raft-chat/index.ts';
 import { protocolSystem, run } from '../../../src/run/index.ts';
 import { caseOf } from '../../../src/scenario/index.ts';
 import { ruleOf } from '../../support/results.ts';
@@ -20,7 +20,10 @@ function failureWith(...acts: readonly string[]): string | undefined {
     `faults=[${faults.join(', ')}]`,
   ]);
   const pins = [{ decision: { about: 'heal', shard: 1, nth: 1 } as const, value: 's1r1' }];
-  const result = run({ system: { code: protocolSystem(rooms), scenario }, case: { ...caseOf(scenario, '1'), pins } });
+  const result = run({
+    system: { code: protocolSystem(raftChat), scenario },
+    case: { ...caseOf(scenario, '1'), pins },
+  });
   expect(result.unmet).toEqual([]);
   return ruleOf(result);
 }
@@ -30,7 +33,7 @@ it('nothing is due to a voter that can never hear a retired leader', () => {
   expect(failureWith(cut, 'slow: s1r1, cost: 10us, for: 1m')).toBeUndefined();
 });
 
-it('a leader of rooms whose disk stays stuck steps down', () => {
+it('a leader of raft-chat whose disk stays stuck steps down', () => {
   expect(failureWith('disk-stall: s1r1, for: 1m')).toBeUndefined();
 });
 
@@ -46,5 +49,5 @@ it('spare replicas are no quorum, also before the first entry is on a disk', () 
     { decision: { about: 'heal', shard: 1, nth: 2 } as const, value: 's1r3' },
   ];
   const given = { ...caseOf(scenario), seed: undefined, pins, healAtUs: 0 };
-  expect(ruleOf(run({ system: { code: protocolSystem(rooms), scenario }, case: given }))).toBeUndefined();
+  expect(ruleOf(run({ system: { code: protocolSystem(raftChat), scenario }, case: given }))).toBeUndefined();
 });

@@ -120,7 +120,7 @@ describe('faulty', () => {
   it('counts each shard by itself, and no plain client', () => {
     const set = ['faults=[{ at: 100ms, crash: [s1r1, s2r1, c1, c2] }, { at: 101ms, crash: s1r2 }]'];
     const topology = { shards: 2, clients: 2 };
-    const run = simulate({ protocol: 'rooms', model: { faulty: 'minority' }, topology }, { set });
+    const run = simulate({ protocol: 'raft-chat', model: { faulty: 'minority' }, topology }, { set });
     expect(run.faults.get('crash')).toBe(4);
   });
 

@@ -76,7 +76,7 @@ describe('the plan', () => {
 
 it('changes no voters under crash-stop, and draws no disk fault that could stop a further replica', () => {
   const model = { failures: 'crash-stop', faulty: 'minority' } as const;
-  const prepared = prepareScenario({ protocol: 'rooms', chaos: 'everything', model }, {});
+  const prepared = prepareScenario({ protocol: 'raft-chat', chaos: 'everything', model }, {});
   const drawn = JSON.stringify(randomRunsOf(prepared, 20).map((options) => printCase(options.case)));
   expect(drawn).toContain('"command"');
   expect(drawn).not.toMatch(/voters|fail-sync|fail-write|disk-full|quorum|"rot"/);
@@ -90,7 +90,7 @@ it('counts a minority among the voters, and not among spare replicas', () => {
     settings: { spares: 2 },
     workload: { broadcasts: 1 },
   } as const;
-  const prepared = prepareScenario({ protocol: 'rooms', ...cluster, model, faults }, {});
+  const prepared = prepareScenario({ protocol: 'raft-chat', ...cluster, model, faults }, {});
   expect(execute(statedOptions(prepared), {}).nemesis.faultCounts).toEqual([1, 0, 1]);
 });
 

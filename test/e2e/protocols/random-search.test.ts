@@ -44,7 +44,7 @@ export default defineProtocol({ name: 'mute', peer: ${peer} });`;
 });
 
 const replicated = {
-  protocol: 'rooms',
+  protocol: 'raft-chat',
   model: { lost: 1, damaged: 0 },
   topology: { replicas: 3, gateways: 1, clients: 2, rooms: 1 },
   workload: { broadcasts: 4, every: '500ms' },

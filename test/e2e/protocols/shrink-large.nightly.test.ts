@@ -30,7 +30,7 @@ function hugeFailure({ scenario }: PreparedScenario): Failure {
 }
 
 it('a shrunk failure has a few clients even if the original has a hundred thousand', () => {
-  const file = shippedFile('room-100k');
+  const file = shippedFile('raft-100k');
   // The default window is twice as large, so it takes twice as many messages.
   const text = readFileSync(file, 'utf8').replace(', window: 64', '');
   const { prepared } = prepareText({ file, text }, { mutant, set: ['workload.broadcasts=200'] });
@@ -42,7 +42,7 @@ it('a shrunk failure has a few clients even if the original has a hundred thousa
 });
 
 it('a huge cluster shrinks with the window that its scenario states', () => {
-  const prepared = preparedOf('room-100k', { mutant });
+  const prepared = preparedOf('raft-100k', { mutant });
   const deadline = new Deadline();
   const small = shrink(prepared, hugeFailure(prepared), { deadline, progress: () => deadline.endNow() }) as Failure;
   expect(small.case.topology.clients).toBeLessThan(50);

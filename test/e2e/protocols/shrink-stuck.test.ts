@@ -15,7 +15,7 @@ function shrunk(scenario: Parameters<typeof prepareScenario>[0], mutant?: string
 
 describe('a stuck cluster', () => {
   const cluster = {
-    protocol: 'rooms',
+    protocol: 'raft-chat',
     topology: { replicas: 3, gateways: 1, clients: 2, rooms: 1 },
     network: { latency: 'zone', loss: '2%' },
     workload: { broadcasts: 40, every: '50ms', rejected: '100%' },

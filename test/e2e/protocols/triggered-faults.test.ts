@@ -48,7 +48,7 @@ describe('a trigger', () => {
   const crash = { after: { observed: 'applied' }, crash: 'it', restart: '100ms' } as const;
   const withOneMessage = (...faults: readonly object[]) =>
     optionsWith({
-      protocol: 'rooms',
+      protocol: 'raft-chat',
       workload: { broadcasts: 0 },
       operations: [{ at: '2s', client: 'c1', broadcast: 'general' }],
       topology: { clients: 2, rooms: ['general'] },

@@ -50,7 +50,7 @@ function programs(traits: string, guarantees: object): Example {
 }
 
 export const examples: readonly Example[] = [
-  protocol('rooms', 'leader', {}),
+  protocol('raft-chat', 'leader', {}),
   protocol('chat-server', 'server', { delivery: 'at-least-once', order: 'none' }),
   protocol('chat-server', 'server', { order: 'per-sender', persisted: false }),
   protocol('chat-server', 'server', { order: 'total', uniform: false }),

@@ -77,7 +77,7 @@ describe('simulate()', () => {
     expect(simulate({ ...keys, protocol: relay }).digest).toBe(digest);
     expect(simulate(loadScenario({ ...keys, protocol: relay })).digest).toBe(digest);
     expect(simulate(keys, { protocol: relay }).digest).toBe(digest);
-    expect(simulate({ ...keys, protocol: relay }, { protocol: 'rooms' }).protocol).toBe('rooms');
+    expect(simulate({ ...keys, protocol: relay }, { protocol: 'raft-chat' }).protocol).toBe('raft-chat');
   });
 
   it("loads the protocol file that the scenario names, from the scenario's folder", () => {

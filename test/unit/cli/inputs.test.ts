@@ -24,7 +24,7 @@ describe('the name of a scenario', () => {
 
   it('runs a large scenario from any folder', () => {
     enterFolder({ 'tutti.yaml': '{ broken' });
-    expect(planScenarios(['room-100k'], {}).scenarios[0]?.prepared.scenario.name).toBe('room-100k');
+    expect(planScenarios(['raft-100k'], {}).scenarios[0]?.prepared.scenario.name).toBe('raft-100k');
   });
 
   it.each([
@@ -46,7 +46,7 @@ describe('the name of a scenario', () => {
     ['newsfed', 'did you mean newsfeed?'],
     ['twice', `give one file: tutti.yaml, ${join('scenarios', 'twice.yaml')}`],
   ])('%s is an error: %s', (name, remedy) => {
-    enterFolder({ 'tutti.yaml': 'name: twice', 'scenarios/twice.yaml': 'protocol: rooms' });
+    enterFolder({ 'tutti.yaml': 'name: twice', 'scenarios/twice.yaml': 'protocol: raft-chat' });
     expect(findScenarioFiles([name]).errors).toMatchObject([{ remedy }]);
   });
 });

@@ -188,7 +188,7 @@ it.each([
 
 it.each([
   [inTwoRooms, 'there is no shard 3; peers have one shard for each room'],
-  [{ protocol: 'rooms' }, 'there is no shard 3; topology.shards is 1'],
+  [{ protocol: 'raft-chat' }, 'there is no shard 3; topology.shards is 1'],
 ])('rejects the leader of an unknown shard (%#)', (scenario, message) => {
   expect(() => simulate({ ...scenario, faults: [{ at: '1ms', pause: { leader: { shard: 3 } } }] })).toThrow(message);
 });

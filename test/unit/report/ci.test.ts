@@ -75,7 +75,7 @@ describe('JUnit', () => {
     expect(text).toContain('tests="3" failures="1" errors="2"');
     expect(text.match(/(?<=<testcase name=")[^"]*/g)).toEqual(['leader-crash', 'a|&lt;b&gt;', 'a,b:c.yaml']);
     expect(text.match(/<error /g)).toHaveLength(2);
-    expect(junitText(fine, [], files)).toContain('<testcase name="leader-crash" classname="rooms" time="0.140"/>');
+    expect(junitText(fine, [], files)).toContain('<testcase name="leader-crash" classname="raft-chat" time="0.140"/>');
   });
 });
 

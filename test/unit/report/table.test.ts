@@ -83,7 +83,7 @@ function summaryOf(
     return { seed: '1', planned: [name], findings };
   });
   const runs = [...planned, ...random.map((run, nth) => ({ seed: `${nth + 1}`, ...run }))];
-  const suite = suiteWith({ name: 'chat', file: 'chat.yaml', protocol: random[0]?.protocol ?? 'rooms' });
+  const suite = suiteWith({ name: 'chat', file: 'chat.yaml', protocol: random[0]?.protocol ?? 'raft-chat' });
   return reportOf([searchOf(runs, { suite, plan, nextSeed: random.length + 1, ...given })], { shard });
 }
 

@@ -3,7 +3,7 @@ import { simulate } from '../../../src/api/index.ts';
 
 it('a command waits for the end of a pause, so a drained gateway serves again', () => {
   const run = simulate({
-    protocol: 'rooms',
+    protocol: 'raft-chat',
     topology: { replicas: 1, gateways: 1, clients: 2, rooms: 1 },
     workload: { broadcasts: 5 },
     operations: [

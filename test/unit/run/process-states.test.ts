@@ -91,7 +91,7 @@ it('a full page keeps the states of the timeline, and marks the gap', () => {
 
 it.each([
   ...['best-effort', 'eager-reliable', 'uniform-reliable', 'causal', 'fixed-sequencer', 'skeen', 'chain-replication'],
-  ...['viewstamped-replication', 'zab', 'newsfeed', 'chat-server', 'rooms'],
+  ...['viewstamped-replication', 'zab', 'newsfeed', 'chat-server', 'raft-chat'],
 ])('each process of %s has a state() that leaves the digest as it is', (name) => {
   const { entries, states } = record(
     optionsOf(`protocol: ${name}\ntopology: { clients: 3 }\nworkload: { broadcasts: 5 }`),

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { chatServer } from '../../../src/protocols/chat-server/index.ts';
-import { rooms } from '../../../src/protocols/rooms/index.ts';
+import { raftChat } from '../../../src/protocols/raft-chat/index.ts';
 import { knownNamesOf, protocolSystem, run } from '../../../src/run/index.ts';
 import { buildNodeLayout, nodesByRegionOf } from '../../../src/run/setup/layout.ts';
 import { networkOf, topologyOf } from '../../../src/run/setup/simulator-config.ts';
@@ -9,7 +9,7 @@ import { registry } from '../../../src/search/load/built-in-protocols.ts';
 import { optionsOf } from '../../support/run-options.ts';
 
 function scenario(network: string) {
-  const head = 'summary: s\nprotocol: rooms\ntopology: { clients: 4 }\nworkload: { broadcasts: 3 }\n';
+  const head = 'summary: s\nprotocol: raft-chat\ntopology: { clients: 4 }\nworkload: { broadcasts: 3 }\n';
   const parsed = parseScenario(`${head}network: ${network}\n`, 'x.yaml', knownNamesOf(registry.values()));
   if ('errors' in parsed) throw new Error(parsed.errors.map(({ message }) => message).join('\n'));
   return parsed.scenario;
@@ -17,7 +17,7 @@ function scenario(network: string) {
 
 function zones(regions: string) {
   const told = scenario(`{ regions: ${regions} }`);
-  const layout = buildNodeLayout(protocolSystem(rooms), topologyOf(told, rooms));
+  const layout = buildNodeLayout(protocolSystem(raftChat), topologyOf(told, raftChat));
   const found = nodesByRegionOf(told, layout);
   const names = [...found].map(([region, ids]) => {
     return `${region}: ${ids.map((id) => layout.nodes[id - 1]?.name).join(' ')}`;

@@ -12,5 +12,7 @@ it.each([2, 4, 10])('runs a protocol with %i replicas', (replicas) => {
 });
 
 it('lets a layout refuse a size', () => {
-  expect(() => simulate({ protocol: 'rooms', topology: { replicas: 4 } })).toThrow('has 1, 3, 5 or 7 replicas, not 4');
+  expect(() => simulate({ protocol: 'raft-chat', topology: { replicas: 4 } })).toThrow(
+    'has 1, 3, 5 or 7 replicas, not 4',
+  );
 });

@@ -14,7 +14,7 @@ const options = statedOptions(forgetful);
 describe('a run that fails', () => {
   it('goes on after a broken invariant, whatever the scenario waives', () => {
     const lying =
-      'protocol: rooms, topology: { replicas: 1, clients: 2 }, disk: { lie: 50% }, workload: { broadcasts: 20 }';
+      'protocol: raft-chat, topology: { replicas: 1, clients: 2 }, disk: { lie: 50% }, workload: { broadcasts: 20 }';
     const resultOf = (text: string) => run(statedOptions(inlineScenario(text)));
     const { digest, verdict, endedEarly } = resultOf(lying);
     expect({ verdict, endedEarly }).toEqual({ verdict: 'failed', endedEarly: false });

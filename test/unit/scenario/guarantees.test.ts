@@ -4,7 +4,7 @@ import { parseScenario } from '../../../src/scenario/index.ts';
 import { registry } from '../../../src/search/load/built-in-protocols.ts';
 
 function parse(...keys: string[]) {
-  const text = ['protocol: rooms', 'guarantees:', ...keys.map((key) => `  ${key}`)].join('\n');
+  const text = ['protocol: raft-chat', 'guarantees:', ...keys.map((key) => `  ${key}`)].join('\n');
   return parseScenario(text, 'chat.yaml', knownNamesOf(registry.values()));
 }
 

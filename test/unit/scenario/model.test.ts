@@ -15,7 +15,7 @@ describe('the model of a scenario', () => {
       model: { links: 'fifo', failures: 'crash-stop', faulty: 'minority' },
       guarantees: { order: ['per-sender'], persisted: false },
     });
-    expect(parse('rooms', 'model: { failures: none }')).toMatchObject({ model: { lost: 0, damaged: 1 } });
+    expect(parse('raft-chat', 'model: { failures: none }')).toMatchObject({ model: { lost: 0, damaged: 1 } });
   });
 
   it('sets the defaults of faults', () => {
@@ -31,10 +31,10 @@ describe('the model of a scenario', () => {
     ['skeen', 'faults: [{ at: 1s, grey: c1, loss: 5% }]', '2:36: packet loss', 'links: fair-loss'],
     ['skeen', 'faults: [{ at: 1s, power-loss: c1 }]', '2:32: `power-loss`', 'failures: crash-stop'],
     ['causal', 'faults: [{ at: 1s, crash: c1, restart: 1s }]', '2:40: `restart`', 'failures: crash-recovery'],
-    ['rooms', 'heal: { mode: quorum }\nmodel: { failures: none }', '2:15: healing only', 'failures: crash-stop'],
+    ['raft-chat', 'heal: { mode: quorum }\nmodel: { failures: none }', '2:15: healing only', 'failures: crash-stop'],
     ['skeen', 'model: { faulty: 1 }', '2:18: `faulty` contradicts `failures: none`', 'remove `faulty`'],
-    ['rooms', 'model: { faulty: 1, lost: 2 }', '2:18: `lost: 2` contradicts `faulty: 1`', 'raise `faulty`'],
-    ['rooms', 'model: { detector: perfect }', '2:20: `detector: perfect` reports', 'state `failures: crash-stop`'],
+    ['raft-chat', 'model: { faulty: 1, lost: 2 }', '2:18: `lost: 2` contradicts `faulty: 1`', 'raise `faulty`'],
+    ['raft-chat', 'model: { detector: perfect }', '2:20: `detector: perfect` reports', 'state `failures: crash-stop`'],
     ['chain-replication', 'model: { failures: crash-recovery }', '2:20: `failures', 'also state `detector: none`'],
     ['chain-replication', 'faults: [{ at: 1s, crash: c1, restart: 1s }]', '2:40: `restart`', 'detector: none }'],
     ['skeen', 'guarantees: { to: one }', 'contradicts `to: one`', 'the protocol states `order`'],

@@ -182,7 +182,7 @@ describe('model.lost', () => {
   });
 
   it('takes no names for a protocol', () => {
-    expect(errorsOf('protocol: rooms\nmodel: { lost: { of: [s1r1, s1r2] } }')).toContain(
+    expect(errorsOf('protocol: raft-chat\nmodel: { lost: { of: [s1r1, s1r2] } }')).toContain(
       'x.yaml:2:16: for a protocol, `lost` counts the replicas of each shard',
     );
   });

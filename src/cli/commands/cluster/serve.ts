@@ -131,7 +131,7 @@ async function protocolOf({ protocol: name, pathOf, errorAt }: Config, mutant: s
     throw errorAt(
       ['protocol'],
       `unknown protocol "${name}"${didYouMean(name, [...registry.keys()])}`,
-      'write rooms, or a file: ./my-protocol.ts',
+      'write raft-chat, or a file: ./my-protocol.ts',
     );
   const { mutants = {} } = protocol;
   if (mutant === undefined) return protocol;

@@ -12,7 +12,7 @@ import { type Config, readConfig } from '../../../../src/cluster/config.ts';
 import { privateFileMode } from '../../../../src/cluster/disk.ts';
 import { HistoryFile } from '../../../../src/cluster/history.ts';
 import { ensureLocalCluster } from '../../../../src/cluster/local.ts';
-import { rooms } from '../../../../src/protocols/rooms/index.ts';
+import { raftChat } from '../../../../src/protocols/raft-chat/index.ts';
 import { freePorts } from '../../../support/free-ports.ts';
 import { SoakClients } from './clients.ts';
 import { SoakCluster } from './cluster.ts';
@@ -78,7 +78,7 @@ class Soak {
       this.#hasHistoryFailed = true;
     });
     this.#cluster = new SoakCluster(config, mutant ? ['--mutant', mutant] : [], (line) => this.#write(line));
-    const protocol = mutant ? rooms.mutants?.[mutant]?.apply(rooms) : undefined;
+    const protocol = mutant ? raftChat.mutants?.[mutant]?.apply(raftChat) : undefined;
     this.#clients = new SoakClients(config, this.#clientHistory, protocol);
   }
 

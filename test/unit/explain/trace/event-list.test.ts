@@ -53,7 +53,7 @@ describe('the event list', () => {
     const faults = 'faults: [{ at: 250ms, crash: replica, restart: 9ms }]';
     const compacting = statedOptions(
       inlineScenario(
-        `protocol: rooms, topology: { replicas: 1, clients: 2 }, workload: { broadcasts: 30 }, ${settings}, ${faults}`,
+        `protocol: raft-chat, topology: { replicas: 1, clients: 2 }, workload: { broadcasts: 30 }, ${settings}, ${faults}`,
       ),
     );
     const restored = eventListOf(compacting, undefined, {}).steps.find(({ text }) => / reports restored /.test(text));

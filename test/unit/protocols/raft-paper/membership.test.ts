@@ -1,6 +1,6 @@
 /** Membership changes: section 6 of the Raft paper, and chapter 4 of Ongaro's thesis. */
 import { describe, expect, it } from 'vitest';
-import type { VoterSets } from '../../../../src/protocols/rooms/state/configuration.ts';
+import type { VoterSets } from '../../../../src/protocols/raft-chat/state/configuration.ts';
 import { Group } from './group.ts';
 import { electionUs, entries, ReplicaUnderTest } from './replica-under-test.ts';
 

@@ -1,7 +1,7 @@
 /** Clients and reads: section 8 of the Raft paper, and section 6.4 of Ongaro's thesis. */
 import { describe, expect, it } from 'vitest';
-import { runningDigests } from '../../../../src/protocols/rooms/state/room.ts';
-import type { PacketOf } from '../../../../src/protocols/rooms/wire/packets.ts';
+import { runningDigests } from '../../../../src/protocols/raft-chat/state/room.ts';
+import type { PacketOf } from '../../../../src/protocols/raft-chat/wire/packets.ts';
 import { electionUs, entries, gateway, ReplicaUnderTest } from './replica-under-test.ts';
 
 const read: PacketOf<'read'> = { kind: 'read', client: 7, nonce: 5, readId: 1, room: 'general', from: 1, limit: 9 };

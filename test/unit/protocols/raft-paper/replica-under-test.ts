@@ -4,19 +4,19 @@
  * one of term 2.
  */
 import type { NodeId, Operation, Process } from '../../../../src/contract/index.ts';
-import { RoomsDiskReader } from '../../../../src/protocols/rooms/disk-reader.ts';
-import { bootReplica } from '../../../../src/protocols/rooms/replica/replica.ts';
-import type { VoterSets } from '../../../../src/protocols/rooms/state/configuration.ts';
-import { type Entry, type EntryBody, makeEntry } from '../../../../src/protocols/rooms/state/entry.ts';
-import { correctRules } from '../../../../src/protocols/rooms/state/rules.ts';
-import { initialChecksum, logStart, writeBatch } from '../../../../src/protocols/rooms/storage/batch.ts';
-import { segmentFile } from '../../../../src/protocols/rooms/storage/files.ts';
-import { hardStateFile, hardStateFiles } from '../../../../src/protocols/rooms/storage/hard-state.ts';
-import { initialFiles } from '../../../../src/protocols/rooms/storage/recovery.ts';
-import type { Packet, PacketOf, ReplicaPacketBody } from '../../../../src/protocols/rooms/wire/packets.ts';
+import { RoomsDiskReader } from '../../../../src/protocols/raft-chat/disk-reader.ts';
+import { bootReplica } from '../../../../src/protocols/raft-chat/replica/replica.ts';
+import type { VoterSets } from '../../../../src/protocols/raft-chat/state/configuration.ts';
+import { type Entry, type EntryBody, makeEntry } from '../../../../src/protocols/raft-chat/state/entry.ts';
+import { correctRules } from '../../../../src/protocols/raft-chat/state/rules.ts';
+import { initialChecksum, logStart, writeBatch } from '../../../../src/protocols/raft-chat/storage/batch.ts';
+import { segmentFile } from '../../../../src/protocols/raft-chat/storage/files.ts';
+import { hardStateFile, hardStateFiles } from '../../../../src/protocols/raft-chat/storage/hard-state.ts';
+import { initialFiles } from '../../../../src/protocols/raft-chat/storage/recovery.ts';
+import type { Packet, PacketOf, ReplicaPacketBody } from '../../../../src/protocols/raft-chat/wire/packets.ts';
 import { FakeHost } from '../fake-host.ts';
-import { readingOf } from '../rooms/entries.ts';
-import { knobs } from '../rooms/settings.ts';
+import { readingOf } from '../raft-chat/entries.ts';
+import { knobs } from '../raft-chat/settings.ts';
 
 /** What stands on the disk, and who votes. */
 export interface Given {

@@ -1,6 +1,6 @@
 /** Log replication: figure 2 and sections 5.3, 5.4.2 and 5.5 of the Raft paper, sentence by sentence. */
 import { describe, expect, it } from 'vitest';
-import type { Entry } from '../../../../src/protocols/rooms/state/entry.ts';
+import type { Entry } from '../../../../src/protocols/raft-chat/state/entry.ts';
 import { entries, gateway, heartbeatUs, ReplicaUnderTest } from './replica-under-test.ts';
 
 /** From the leader of term 4: these entries behind `after`. */

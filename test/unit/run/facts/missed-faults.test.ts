@@ -61,7 +61,8 @@ describe('a retired node', () => {
   });
 
   it('is within the model if the protocol has spare nodes', () => {
-    const wiped = (nodes: string) => outcome(`protocol: rooms, faults: [{ at: 100ms, wipe: ${nodes} }]`).outsideModel;
+    const wiped = (nodes: string) =>
+      outcome(`protocol: raft-chat, faults: [{ at: 100ms, wipe: ${nodes} }]`).outsideModel;
     expect(wiped('s1r3')).toEqual([]);
     expect(wiped('[s1r2, s1r3]')).toEqual(['wipe']);
   });

@@ -1,8 +1,8 @@
 import { describe, expect, it } from 'vitest';
 import type { AnyPacket, Host, Operation, Protocol } from '../../../../src/contract/index.ts';
 import { chatServer } from '../../../../src/protocols/chat-server/index.ts';
-import { rooms, roomsWith } from '../../../../src/protocols/rooms/index.ts';
-import { correctRules } from '../../../../src/protocols/rooms/state/rules.ts';
+import { raftChat, raftChatWith } from '../../../../src/protocols/raft-chat/index.ts';
+import { correctRules } from '../../../../src/protocols/raft-chat/state/rules.ts';
 import { protocolSystem, run } from '../../../../src/run/index.ts';
 import { type Packet, relay } from '../../../support/fixtures/protocols/relay.ts';
 import { inlineScenario } from '../../../support/inline-scenario.ts';
@@ -11,8 +11,8 @@ import { optionsOf } from '../../../support/run-options.ts';
 
 const few = 'topology: { gateways: 1, clients: 3 }, workload: { broadcasts: 20, every: 20ms }';
 
-const outcome = (keys: string, protocol = rooms) =>
-  run(optionsOf(protocolSystem(protocol), inlineScenario(`protocol: rooms, ${few}, ${keys}`).scenario));
+const outcome = (keys: string, protocol = raftChat) =>
+  run(optionsOf(protocolSystem(protocol), inlineScenario(`protocol: raft-chat, ${few}, ${keys}`).scenario));
 
 const stuck = (...faults: readonly string[]) =>
   outcome(`heal: { within: 2s }, expect: stuck, faults: [${faults.join(', ')}]`);
@@ -124,7 +124,7 @@ describe('a stuck run without any failure', () => {
 });
 
 describe('in quorum mode', () => {
-  const waitsForEveryone = roomsWith({ ...correctRules, isQuorum: (sets, agrees) => sets.flat().every(agrees) });
+  const waitsForEveryone = raftChatWith({ ...correctRules, isQuorum: (sets, agrees) => sets.flat().every(agrees) });
   const named = (...faults: readonly string[]) =>
     reasonOf(outcome(`heal: { mode: quorum, within: 2s }, faults: [${faults.join(', ')}]`, waitsForEveryone));
 

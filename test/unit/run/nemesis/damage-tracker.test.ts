@@ -140,7 +140,7 @@ describe('the model', () => {
 
 describe('a lone replica that falls silent because its disk rots', () => {
   const { scenario, protocol } = inlineScenario(
-    `protocol: rooms, topology: { replicas: 1, clients: 2 }, workload: { broadcasts: 20, every: 20ms },
+    `protocol: raft-chat, topology: { replicas: 1, clients: 2 }, workload: { broadcasts: 20, every: 20ms },
     faults: [{ at: 300ms, rot: replica, exempt: last-batch }, { at: 310ms, crash: replica, restart: 10ms }]`,
   );
   const judged = (damaged: number) => {
@@ -158,7 +158,7 @@ describe('a lone replica that falls silent because its disk rots', () => {
 describe('a run of rooms', () => {
   const judged = (keys: string) => {
     const { scenario, protocol } = inlineScenario(
-      `protocol: rooms, heal: { within: 2s }, workload: { broadcasts: 40, every: 30ms, reads: 10 }, ${keys}`,
+      `protocol: raft-chat, heal: { within: 2s }, workload: { broadcasts: 40, every: 30ms, reads: 10 }, ${keys}`,
     );
     const result = run(optionsOf(protocolSystem(protocol), scenario));
     return [outcomeOf(result), ...result.outsideModel];

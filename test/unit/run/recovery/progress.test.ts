@@ -17,7 +17,7 @@ it.each([
     'settings: { append: 1 }, operations: [{ at: 4s, node: gw1, command: move, arguments: { room: general, to: 1 } }]',
   ],
 ])('passes although it takes longer than every time limit that %s', (_, keys) => {
-  const { scenario, protocol } = inlineScenario(`protocol: rooms, topology: { shards: 2, clients: 2, rooms: 1 },
+  const { scenario, protocol } = inlineScenario(`protocol: raft-chat, topology: { shards: 2, clients: 2, rooms: 1 },
     network: { latency: wan }, workload: { broadcasts: 100, every: 50ms, senders: [c1] },
     heal: { within: 3s }, deadlines: { response: 3s, delivery: 3s }, ${keys}`);
   const { findings, questions, virtualUs } = run(optionsOf(protocolSystem(protocol), scenario));
@@ -27,7 +27,7 @@ it.each([
 
 it('repeats a probe that a client with a backlog rejects', () => {
   const { scenario, protocol } =
-    inlineScenario(`protocol: rooms, topology: { clients: 1, rooms: 1 }, settings: { outbox: 1 },
+    inlineScenario(`protocol: raft-chat, topology: { clients: 1, rooms: 1 }, settings: { outbox: 1 },
     workload: { broadcasts: 1, every: 50ms }, faults: [{ at: 1ms, crash: replicas, restart: 1s }]`);
   expect(run(optionsOf(protocolSystem(protocol), scenario))).toMatchObject({
     verdict: 'passed',

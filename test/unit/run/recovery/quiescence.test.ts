@@ -89,7 +89,7 @@ it('does not advise the protocol to turn the check off', () => {
 
 it('a client of rooms stops asking for the messages of a deleted room', () => {
   const { scenario, protocol } =
-    inlineScenario(`protocol: rooms, topology: { clients: 2, rooms: 1 }, settings: { page: 1, window: 1 },
+    inlineScenario(`protocol: raft-chat, topology: { clients: 2, rooms: 1 }, settings: { page: 1, window: 1 },
     network: { latency: wan }, workload: { broadcasts: 60, every: 5ms, rejected: 100% },
     operations: [{ at: 2s, node: gw1, command: delete, arguments: { room: general } }]`);
   expect(run(optionsOf(protocolSystem(protocol), scenario)).findings).toEqual([]);

@@ -19,7 +19,7 @@ describe('the checker of a run', () => {
       onTestFinished(() => spy.mockRestore());
     }
     const options = inlineScenario(
-      `protocol: rooms, topology: { replicas: 1, clients: 2 }, workload: { broadcasts: 30 }, ${settings}`,
+      `protocol: raft-chat, topology: { replicas: 1, clients: 2 }, workload: { broadcasts: 30 }, ${settings}`,
     );
     const { checker } = execute(statedOptions(options), {});
     // The check at the end of the run fills new readers, which belong to no node.

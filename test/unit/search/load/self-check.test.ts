@@ -51,7 +51,7 @@ describe('a self-check', () => {
     expect(checkDeterminism(options, first)).toBeUndefined();
   });
 
-  it.each(['newsfeed', 'chat-server', 'rooms'])('finds nothing in %s, whatever goes wrong', (name) => {
+  it.each(['newsfeed', 'chat-server', 'raft-chat'])('finds nothing in %s, whatever goes wrong', (name) => {
     const options = statedOptions(inlineScenario(`protocol: ${name}, ${harsh}`), '3');
     const found = run(options);
     expect(found.faults.get('restart')).toBeGreaterThan(0);

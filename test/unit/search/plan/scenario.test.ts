@@ -3,7 +3,7 @@ import { describe, expect, it } from 'vitest';
 import { prepareScenario } from '../../../../src/api/inputs.ts';
 import { InvalidTopologyError, type Protocol } from '../../../../src/contract/index.ts';
 import { chatServer } from '../../../../src/protocols/chat-server/index.ts';
-import { rooms } from '../../../../src/protocols/rooms/index.ts';
+import { raftChat } from '../../../../src/protocols/raft-chat/index.ts';
 import { viewstampedReplication } from '../../../../src/protocols/textbook/viewstamped-replication.ts';
 import { scenarioOfRun } from '../../../../src/run/index.ts';
 import { classOfFault } from '../../../../src/scenario/fault-catalogue.ts';
@@ -11,14 +11,14 @@ import type { Scenario } from '../../../../src/scenario/index.ts';
 import { caseOfSeed } from '../../../../src/search/load/generated.ts';
 import type { PreparedScenario } from '../../../../src/search/load/prepare.ts';
 
-/** The odd seeds of `rooms` draw their worlds. */
+/** The odd seeds of `raft-chat` draw their worlds. */
 const firstMixedSeed = 15;
 
 function scenarioOfSeed(system: PreparedScenario, seed: number): Scenario {
   return scenarioOfRun({ system, case: caseOfSeed(system, String(seed)) });
 }
 
-function drawn(count: number, stated: object = {}, protocol: Protocol = rooms): Scenario[] {
+function drawn(count: number, stated: object = {}, protocol: Protocol = raftChat): Scenario[] {
   const prepared = prepareScenario({ protocol: protocol.name, chaos: 'everything', ...stated }, { protocol });
   return Array.from({ length: count }, (_, seed) => scenarioOfSeed(prepared, firstMixedSeed + 2 * seed));
 }
@@ -105,7 +105,7 @@ describe('drawn scenarios', () => {
 });
 
 it('the first drawn worlds have no faults and then one class each, and later ones mix classes', () => {
-  const prepared = prepareScenario({ protocol: 'rooms', chaos: ['network', 'deploys', 'crashes', 'clocks'] }, {});
+  const prepared = prepareScenario({ protocol: 'raft-chat', chaos: ['network', 'deploys', 'crashes', 'clocks'] }, {});
   const classesOf = (seed: number) => {
     const { faults } = scenarioOfSeed(prepared, seed);
     return [...new Set(faults.map(({ verb }) => classOfFault(verb)))];
@@ -116,7 +116,7 @@ it('the first drawn worlds have no faults and then one class each, and later one
 
 describe('small worlds', () => {
   function worldsOf(stated: object): readonly Scenario[] {
-    const prepared = prepareScenario({ protocol: 'rooms', chaos: 'everything', ...stated }, {});
+    const prepared = prepareScenario({ protocol: 'raft-chat', chaos: 'everything', ...stated }, {});
     const evenSeeds = Array.from({ length: 18 }, (_, nth) => 2 + 2 * nth);
     return evenSeeds.map((seed) => scenarioOfSeed(prepared, seed));
   }
@@ -145,8 +145,7 @@ it('`chaos` names no setting, rare event or mutant of a protocol', () => {
     name.endsWith('.ts'),
   );
   const code = files.map((name) => readFileSync(`src/search/plan/${name}`, 'utf8')).join('');
-  const names = [...Object.keys({ ...rooms.settings, ...rooms.mutants }), ...(rooms.sometimes ?? [])];
+  const names = [...Object.keys({ ...raftChat.settings, ...raftChat.mutants }), ...(raftChat.sometimes ?? [])];
   expect(names.filter((name) => code.includes(`'${name}'`))).toEqual([]);
-  // `rooms` is also a key of scenarios.
   expect(code).not.toMatch(/\.\.\/protocols\/|protocol\.name/);
 });

@@ -17,7 +17,7 @@ function withFrames(...frames: readonly string[]): Error {
 }
 
 const ours = `${resolve('src/simulator/simulator.ts')}:10:5`;
-const builtIn = `${resolve('src/protocols/rooms/client.ts')}:20:7`;
+const builtIn = `${resolve('src/protocols/raft-chat/client.ts')}:20:7`;
 
 describe('placeOf', () => {
   it('finds the place of an error of this very file', () => {
@@ -42,7 +42,7 @@ describe('placeOf', () => {
     [
       'a built-in protocol',
       [`a (${builtIn})`, `b (${ours})`, 'c (/u/test.ts:1:1)'],
-      'src/protocols/rooms/client.ts:20:7',
+      'src/protocols/raft-chat/client.ts:20:7',
     ],
     ['a package called by the user', ['x (/u/node_modules/dep/a.js:1:2)', 'a (/u/chat.ts:3:7)'], '/u/chat.ts:3:7'],
     [

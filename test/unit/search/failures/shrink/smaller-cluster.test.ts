@@ -4,7 +4,7 @@ import { caseOf } from '../../../../../src/scenario/index.ts';
 import { smallClusters } from '../../../../../src/search/failures/shrink/smaller-cluster.ts';
 
 function settingsOfSmallest(settings: Record<string, number>) {
-  const huge = { protocol: 'rooms', topology: { clients: 1_000 }, workload: { broadcasts: 400 }, settings };
+  const huge = { protocol: 'raft-chat', topology: { clients: 1_000 }, workload: { broadcasts: 400 }, settings };
   const system = prepareScenario(huge, {});
   const [smallest] = smallClusters(system, caseOf(system.scenario, '1'));
   return smallest?.settings;
