@@ -489,7 +489,7 @@ func (r *runner[C]) listen() {
 		kinds = append(kinds, "broadcast")
 	}
 	if r.Receive != nil {
-		kinds = append(kinds, "hold")
+		kinds = append(kinds, "hold", "forget")
 	}
 	if r.Edit != nil {
 		kinds = append(kinds, "edit")
@@ -534,6 +534,9 @@ func (r *runner[C]) handle(next request) {
 		if next.IsOn {
 			r.hold = &hold{}
 		}
+	case "forget":
+		r.cursors = map[string]string{}
+		r.endOnRequest()
 	case "connect":
 		r.isOnline = true
 	case "disconnect":

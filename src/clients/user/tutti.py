@@ -391,7 +391,7 @@ class _Client:
         self._is_listening = True
         kinds = ["join", "leave", "removed"] + (["broadcast"] if self._definition.send else [])
         kinds += [kind for kind in (*_TARGETS, "command") if getattr(self._definition, kind)]
-        kinds += ["hold"] if self._definition.receive else []
+        kinds += ["hold", "forget"] if self._definition.receive else []
         # A client without a connection keeps trying while its machine is offline. A shared machine stays online.
         # tutti takes the whole machine offline for a client that does not listen.
         if self._definition.reconnect and (self._definition.connect or self.tag):
@@ -422,6 +422,9 @@ class _Client:
             for delivery in self._held or ():
                 self._report_delivery(*delivery)
             self._held = [] if isOn else None
+        elif kind == "forget":
+            self._cursors.clear()
+            self._end_on_request()
         elif kind == "connect":
             self._is_online = True
         elif kind == "disconnect":

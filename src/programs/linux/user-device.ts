@@ -27,6 +27,7 @@ const requestKinds = [
   'disconnect',
   'command',
   'hold',
+  'forget',
   'tab',
   'setup',
   'start',

@@ -139,9 +139,12 @@ function writeRace(
 
 /** `Gaps` already names the operations that no client implements, and the user has chosen the fault classes. */
 export function omittedRaces(system: System): readonly string[] {
-  const hasJoin = allVariants(system).some(({ first }) => first.kind === 'join');
-  if (hasJoin || !system.allows('disconnects')) return [];
-  return [`no race has a join, because ${reasonToStayOnline(system) ?? 'it needs a receiver and another client'}`];
+  if (!system.allows('disconnects')) return [];
+  const kinds = new Set(allVariants(system).map(({ first }) => first.kind));
+  if (!kinds.has('join'))
+    return [`no race has a join, because ${reasonToStayOnline(system) ?? 'it needs a receiver and another client'}`];
+  const lacksFreshJoin = system.profile.replaysHistory && !kinds.has('fresh-join');
+  return lacksFreshJoin ? ['no race has a join without a cursor, because no client listens for `forget`'] : [];
 }
 
 export const races = [
