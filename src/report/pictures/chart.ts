@@ -31,8 +31,9 @@ interface TimeAxis {
 
 const letterWidth = 6.6;
 const rowHeight = 17;
-const latencyHeight = 190;
-const tierHeight = 30;
+/** The chart of a finding is lower, so that its block begins on the first screen. */
+const latencyHeights = { pass: 190, finding: 100 };
+const tierHeight = 26;
 const maxFaultRows = 5;
 /** The share of the width for the time after the last send, which may be far longer than the rest of the run. */
 const idleShare = 0.2;
@@ -58,13 +59,14 @@ export function chartOf(data: ChartData, width: number): Markup {
   const axis = timeAxisOf(data, width);
   const labels = faultLabelsOf(faults, axis);
   const latencyTop = (3.5 + Math.max(-1, ...labels.map(({ row }) => row))) * rowHeight;
-  const loadTop = latencyTop + latencyHeight + 2 * rowHeight;
-  const bottom = load.tiers.length === 0 ? latencyTop + latencyHeight : loadTop + load.tiers.length * tierHeight;
+  const latencyBottom = latencyTop + latencyHeights[data.findingUs === undefined ? 'pass' : 'finding'];
+  const loadTop = latencyBottom + 2 * rowHeight;
+  const bottom = load.tiers.length === 0 ? latencyBottom : loadTop + load.tiers.length * tierHeight;
   const height = bottom + 2 * rowHeight + 6;
   const parts = [
     faults.map((band) => bandOf(band, axis, latencyTop, bottom)),
     timeTicksOf(axis, latencyTop, bottom),
-    latencyOf(data, axis, latencyTop),
+    latencyOf(data, axis, latencyTop, latencyBottom),
     load.tiers.length > 0 && caption(loadTop - 6, 'Load of each tier'),
     load.tiers.map((tier, nth) => tierOf(tier, load, axis, loadTop + nth * tierHeight)),
     labels.map((label) => faultLabelOf(label, axis, latencyTop)),
@@ -85,12 +87,13 @@ function descriptionOf({ latency, faults }: ChartData): string {
   return `A chart of the run. ${deliveries}. ${faults.slice(0, maxFaultRows).map(bandText).join('. ')}`.trim();
 }
 
-function timeAxisOf({ latency, faults, endUs: runEndUs }: ChartData, width: number): TimeAxis {
+function timeAxisOf({ latency, faults, findingUs = 0, endUs: runEndUs }: ChartData, width: number): TimeAxis {
   const left = 108;
   const right = width - 14;
   const endUs = Math.max(1_000, runEndUs);
   const sendsUs = latency.points.map(({ sentUs }) => sentUs + latency.stepUs);
-  const lastUs = 1.15 * Math.max(0, ...(sendsUs.length > 0 ? sendsUs : faults.map(({ startUs }) => startUs)));
+  const faultsUs = faults.map(({ startUs }) => startUs).filter((atUs) => sendsUs.length === 0 || atUs < findingUs);
+  const lastUs = 1.15 * Math.max(0, ...sendsUs, ...faultsUs);
   if (lastUs === 0 || lastUs > endUs / 2)
     return { x: scaleLinear([0, endUs], [left, right]), left, right, busyUs: endUs, endUs };
   const x = scaleLinear([0, lastUs, endUs], [left, right - idleShare * (right - left), right]);
@@ -109,10 +112,9 @@ ${text(right, bottom + rowHeight, shortDuration(endUs), 'faint', 'end')}
 ${text(right, bottom + 2 * rowHeight, 'time is compressed after the dotted line', 'faint', 'end')}`;
 }
 
-function latencyOf({ latency, deadlineUs }: ChartData, axis: TimeAxis, top: number): Markup {
+function latencyOf({ latency, deadlineUs }: ChartData, axis: TimeAxis, top: number, bottom: number): Markup {
   const { points, stepUs } = latency;
   const { left, right } = axis;
-  const bottom = top + latencyHeight;
   if (points.length === 0) return text(left + 8, (top + bottom) / 2, 'No message was delivered.', 'faint');
   const valuesUs = [...points.flatMap(({ latencyUs }) => [latencyUs.p50, latencyUs.max]), deadlineUs ?? []].flat();
   const domainUs = [Math.max(1, Math.min(...valuesUs) / 1.2), Math.max(2, ...valuesUs) * 1.2];
@@ -130,7 +132,7 @@ function latencyOf({ latency, deadlineUs }: ChartData, axis: TimeAxis, top: numb
   const hints = points.map((point) => {
     const from = axis.x(point.sentUs);
     const to = axis.x(Math.min(point.sentUs + stepUs, axis.endUs));
-    return markup`<rect x="${from}" y="${top}" width="${to - from}" height="${latencyHeight}" opacity="0"><title>${pointText(point)}</title></rect>\n`;
+    return markup`<rect x="${from}" y="${top}" width="${to - from}" height="${bottom - top}" opacity="0"><title>${pointText(point)}</title></rect>\n`;
   });
   const deadline =
     deadlineUs !== null &&
@@ -176,9 +178,11 @@ function tierOf(
       : `peak: ${formatAverage((peak * 1_000_000) / stepUs)} packets/s`;
   const label = nodes > 1 ? `${name} ×${formatCount(nodes)}` : name;
   const fits = label.length * letterWidth < left - 6;
+  const peakWidth = peakText.length * letterWidth;
   return markup`<g class="tier"><rect x="${left}" y="${top}" width="${right - left}" height="${bottom - top}" fill="none" stroke="${light('rule')}"/>
 <path d="${shape.digits(1)([...values, 0]) ?? ''}" fill="${light('observation')}" opacity="0.55"/>
-${fits ? text(left - 6, bottom - 8, label, 'ink', 'end') : text(0, bottom - 8, label, 'ink')}${text(right - 4, bottom - 8, peakText, 'faint', 'end')}</g>\n`;
+<rect x="${right - peakWidth - 4}" y="${bottom - 17}" width="${peakWidth + 3}" height="14" fill="${light('paper')}" opacity="0.8"/>
+${fits ? text(left - 6, bottom - 6, label, 'ink', 'end') : text(0, bottom - 6, label, 'ink')}${text(right - 4, bottom - 6, peakText, 'faint', 'end')}</g>\n`;
 }
 
 /** A fault that never ends has only its line, because its band would cover all later ones. */

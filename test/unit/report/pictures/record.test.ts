@@ -78,7 +78,9 @@ describe('a diagram', () => {
   it('keeps the end of a long run and its faults, and says what it leaves out', () => {
     const cut = recordDiagram(options, { ...limits, rows: 50, nodes: 2 }).diagram;
     expect(cut.nodes).toHaveLength(2);
-    expect(cut.rows.filter(({ level }) => level !== 'main').length).toBeLessThan(60);
+    // The evidence, the reads of its arrows and the faults come on top of the limit.
+    expect(cut.rows.filter(({ level }) => level !== 'main').length).toBeLessThan(70);
+    expect(diagram.rows.length).toBeGreaterThan(200);
     expect(cut.spans.map(({ kind }) => kind)).toContain('down');
     expect(cut.omitted.join(' ')).toMatch(/^Before event \d+, only .* 2 more nodes are left out/);
     expect(diagram.omitted).toEqual([]);
