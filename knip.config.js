@@ -21,6 +21,7 @@ export default {
         'src/search/{workers/worker,gate/base-process}.ts',
         'test/**/*.test.ts',
         'test/support/{save-coverage,setup}.ts',
+        'test/e2e/manual/pictures.ts',
         'test/bench/main.ts',
         'test/bench/bugs/main.ts',
         'test/fidelity/node/conformance/main.ts',

@@ -146,7 +146,7 @@ function gapOfRuns(name: TileName, counters: Counters): string | undefined {
     );
   if (coverage.completeRuns === 0) return 'inconclusive: unfinished run';
   if (outsideModel.runs === runs) return 'outside the model';
-  if (deliveries === 0 || isNeverMet('echoes')) return 'not tested: no delivery';
+  if (deliveries === 0 || isNeverMet('echoes')) return 'not tested: too few deliveries';
   if (name === 'persisted' && !checked.persistence.tested) return 'not tested';
   if (name === 'ordered' && checked.mostArrivedMessages < 2) return 'not tested: one message';
   if (needsAgreement(name) && isNeverMet('agreement')) return 'not tested: one receiver';

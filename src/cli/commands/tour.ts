@@ -25,9 +25,33 @@ import { OutputFolder } from '../output-folder.ts';
 import { failureToDraw, runPage } from '../pictures.ts';
 import type { Terminal } from '../terminal.ts';
 
-const introduction = `A newsfeed may reorder posts, or miss one. A chat needs atomic broadcast: every message is ordered,
-delivered exactly once, all-or-nothing and persisted. tutti checks these guarantees while simulated
-machines fail.
+const introduction = `A newsfeed may reorder posts, or miss one. A chat needs atomic broadcast, which has four guarantees:
+
+  ordered         all members of a room get its messages in the same order
+  exactly once    nobody gets a message twice
+  all-or-nothing  a message reaches all members, or none
+  persisted       a message survives crashes once it is acknowledged: its sender has seen "sent"
+
+tutti runs real code on simulated machines, and checks these guarantees while it injects faults, such
+as a crash. ✓ marks a pass, and ✗ a failure.
+`;
+
+const aboutProtocols = `   The clients are called c1 to c4. A message has the name of its sender and a number, such as c2-5.
+   A delivery is one message that reaches one client. Each client is connected to a gateway, a server
+   that passes messages on. These are three of tutti's own chat algorithms, or protocols:
+
+     newsfeed         the gateways pass each message to each other, and store nothing
+     channel-servers  like Slack: a database stores each message, and one channel server for each
+                      room sends it to the gateways
+     raft-chat        three servers agree on each message with the consensus algorithm Raft
+`;
+
+const aboutFindings = `   tutti makes several tests, with different faults. A power loss is a crash that also takes the
+   writes that a program has not yet synced to its disk. At the end, the new client c3 reads the
+   room's history: the final read.
+
+   Each bug is reported as a finding. Its rows have the simulated time, the machines, the event and
+   the source line. ! marks a fault, and > the line that wrote the lost data.
 `;
 
 const gatewayCrash: ScenarioData = {
@@ -45,7 +69,7 @@ chaos: [disconnects, crashes, power-loss]
 `;
 
 /** The tests that the tour selects from the test plan. The initial profiling run executes four more tests. */
-const tests = ['loses-power/server', 'loses-power-when-idle/server'];
+const tests = ['loses-power-when-idle/server'];
 
 const largeRoom: ScenarioData = {
   name: 'large-room',
@@ -74,10 +98,8 @@ export const tourCommand = defineCommand({
 });
 
 async function showNewsfeed(terminal: Terminal): Promise<void> {
-  await showTitle(
-    '1. A gateway crashes in a gossip newsfeed, in a chat shaped like Slack, and in a chat on Raft.',
-    terminal,
-  );
+  await showTitle('1. Four clients send ten messages, and a server crashes.', terminal);
+  terminal.print(aboutProtocols);
   for (const protocol of ['newsfeed', 'channel-servers', 'raft-chat']) {
     const run = simulate({ ...gatewayCrash, protocol });
     const outcome = run.finding?.description ?? `${formatCount(run.deliveries)} deliveries`;
@@ -105,6 +127,7 @@ function writeChat(): string {
 async function showPlan(folder: string, terminal: Terminal): Promise<string> {
   const { colors } = terminal;
   await showTitle('3. An ordinary Node chat server runs on a simulated machine. What does it survive?', terminal);
+  terminal.print(aboutFindings);
   const prepared = prepareScenario(join(folder, 'tutti.yaml'), {});
   const results = await explore(
     { regressions: [], scenarios: [{ input: prepared.input, prepared }] },
@@ -121,20 +144,23 @@ async function showPlan(folder: string, terminal: Terminal): Promise<string> {
   terminal.print(summaryText(searchSummary(report, { out: output.path, unwritten: output.failedFiles }), colors));
   const page = join(output.path, 'lost.html');
   writeFileSync(page, runPage(failureToDraw(failure, prepared, 'tutti tour')));
-  terminal.print(`\n  See the first finding in a browser: ${page}\n`);
+  terminal.print(`\n  See the finding in a browser: ${page}\n`);
   return join(output.path, defined(loss.file, 'the file of the lost message'));
 }
 
 async function showReplay(folder: string, file: string, terminal: Terminal): Promise<void> {
-  await showTitle('4. A replay repeats the failure exactly.', terminal);
+  await showTitle(
+    '4. The command after Replay repeats that run exactly, from the file that tutti has saved.',
+    terminal,
+  );
   terminal.print(`${verdictText(replaySummary(replay(file), { shown: [] }).verdict, terminal.colors)}\n`);
   terminal.print(`  To try a fix, pass { flush: true } to appendFileSync in ${join(folder, 'server.mjs')}.`);
-  terminal.print('  Then run the first replay command. If it passes, it names the command that tests the fix.\n');
+  terminal.print('  Then run that command again. If it passes, it names the command that tests the fix.\n');
 }
 
 async function showLargeRoom(terminal: Terminal): Promise<void> {
   const { colors } = terminal;
-  await showTitle('2. A room of channel-servers has 10,000 members, and loses its channel server.', terminal);
+  await showTitle('2. With channel-servers, a room of 10,000 members loses its channel server.', terminal);
   const { verdict, scenario, deliveries, wallMs } = simulate(largeRoom);
   const outcome = `${formatCount(deliveries)} deliveries`;
   terminal.print(`${verdictText({ verdict, subject: scenario, outcome, wallMs }, colors)}\n`);
@@ -147,10 +173,10 @@ async function showTitle(title: string, terminal: Terminal): Promise<void> {
 }
 
 const nextSteps = `Next:
-  npx tutti compare                 which guarantees each shipped protocol keeps
+  npx tutti compare                 which guarantees each of tutti's protocols keeps
   npx tutti play                    a web page where you inject the faults by hand
-  npx tutti run channel-100k        the same room with 100,000 members
-  npx tutti init                    in your project: a scenario and a client for your own application
-  npx tutti init --program my-chat  a Node service and its scenario, to try all of this
+  npx tutti run channel-100k        the room of step 2, with 100,000 members
+  npx tutti init                    in your project: writes the files that test your own application
+  npx tutti init --program my-chat  writes a small Node chat, to try all of this
   scenarios/manual/first-chat.md    find and fix the bugs of a small chat, with only Node
   scenarios/manual/bugs.md          the bugs that tutti has found in real products`;

@@ -30,10 +30,11 @@ interface TimeAxis {
 }
 
 const letterWidth = 6.6;
+const boldLetterWidth = 7.4;
 const rowHeight = 17;
 /** The chart of a finding is lower, so that its block begins on the first screen. */
 const latencyHeights = { pass: 190, finding: 100 };
-const tierHeight = 26;
+const tierHeight = 30;
 const maxFaultRows = 5;
 /** The share of the width for the time after the last send, which may be far longer than the rest of the run. */
 const idleShare = 0.2;
@@ -44,7 +45,7 @@ const percentiles = [
   { key: 'p50', label: 'median', width: 2.5, opacity: 1 },
 ] as const;
 
-const style = `.chart text{font:12px system-ui,sans-serif;paint-order:stroke;stroke-width:3;stroke-linejoin:round}.chart .caption{font-weight:bold}${darkStyleOf('.chart')}`;
+const style = `.chart text{font:12px system-ui,sans-serif;paint-order:stroke;stroke-width:3;stroke-linejoin:round}.chart .caption{font-weight:bold}.chart .peak text{font-size:10px}${darkStyleOf('.chart')}`;
 
 /** Undefined unless the counters are those of a single run. */
 export function chartDataOf({ series, checked }: Counters, finding?: { readonly atUs: number }): ChartData | undefined {
@@ -67,7 +68,7 @@ export function chartOf(data: ChartData, width: number): Markup {
     faults.map((band) => bandOf(band, axis, latencyTop, bottom)),
     timeTicksOf(axis, latencyTop, bottom),
     latencyOf(data, axis, latencyTop, latencyBottom),
-    load.tiers.length > 0 && caption(loadTop - 6, 'Load of each tier'),
+    load.tiers.length > 0 && caption(loadTop - 6, loadCaptionOf(load, width)),
     load.tiers.map((tier, nth) => tierOf(tier, load, axis, loadTop + nth * tierHeight)),
     labels.map((label) => faultLabelOf(label, axis, latencyTop)),
     data.findingUs !== undefined && findingMarkOf(axis.x(data.findingUs), axis, latencyTop, bottom),
@@ -83,7 +84,9 @@ ${parts}</svg>\n`;
 function descriptionOf({ latency, faults }: ChartData): string {
   const slowestUs = Math.max(0, ...latency.points.map(({ latencyUs }) => latencyUs.max));
   const deliveries =
-    latency.points.length === 0 ? 'No message was delivered' : `The slowest delivery took ${shortDuration(slowestUs)}`;
+    latency.points.length === 0
+      ? 'No message of the workload was delivered'
+      : `The slowest delivery took ${shortDuration(slowestUs)}`;
   return `A chart of the run. ${deliveries}. ${faults.slice(0, maxFaultRows).map(bandText).join('. ')}`.trim();
 }
 
@@ -115,7 +118,8 @@ ${text(right, bottom + 2 * rowHeight, 'time is compressed after the dotted line'
 function latencyOf({ latency, deadlineUs }: ChartData, axis: TimeAxis, top: number, bottom: number): Markup {
   const { points, stepUs } = latency;
   const { left, right } = axis;
-  if (points.length === 0) return text(left + 8, (top + bottom) / 2, 'No message was delivered.', 'faint');
+  if (points.length === 0)
+    return text(left + 8, (top + bottom) / 2, 'No message of the workload was delivered.', 'faint');
   const valuesUs = [...points.flatMap(({ latencyUs }) => [latencyUs.p50, latencyUs.max]), deadlineUs ?? []].flat();
   const domainUs = [Math.max(1, Math.min(...valuesUs) / 1.2), Math.max(2, ...valuesUs) * 1.2];
   const y = scaleLog(domainUs, [bottom, top]).nice().clamp(true);
@@ -172,17 +176,23 @@ function tierOf(
   const peak = Math.max(0, ...values);
   const y = scaleLinear([0, unit === 'busy-ppm' ? 1_000_000 : Math.max(1, peak)], [bottom, top]).clamp(true);
   const shape = area<number>((_, step) => x(Math.min(step * stepUs, endUs)), bottom, y).curve(curveStepAfter);
-  const peakText =
-    unit === 'busy-ppm'
-      ? `peak: a node is ${formatAverage(peak / 10_000)}% busy for ${shortDuration(windowUs)}`
-      : `peak: ${formatAverage((peak * 1_000_000) / stepUs)} packets/s`;
+  const figure =
+    unit === 'busy-ppm' ? `${formatAverage(peak / 10_000)}% busy` : `${formatAverage((peak * 1_000_000) / stepUs)}/s`;
+  const meaning = unit === 'busy-ppm' ? `its busiest node, over ${shortDuration(windowUs)}` : 'packets per second';
   const label = nodes > 1 ? `${name} ×${formatCount(nodes)}` : name;
   const fits = label.length * letterWidth < left - 6;
-  const peakWidth = peakText.length * letterWidth;
-  return markup`<g class="tier"><rect x="${left}" y="${top}" width="${right - left}" height="${bottom - top}" fill="none" stroke="${light('rule')}"/>
+  return markup`<g class="tier"><title>${name}: ${meaning}</title><rect x="${left}" y="${top}" width="${right - left}" height="${bottom - top}" fill="transparent" stroke="${light('rule')}"/>
 <path d="${shape.digits(1)([...values, 0]) ?? ''}" fill="${light('observation')}" opacity="0.55"/>
-<rect x="${right - peakWidth - 4}" y="${bottom - 17}" width="${peakWidth + 3}" height="14" fill="${light('paper')}" opacity="0.8"/>
-${fits ? text(left - 6, bottom - 6, label, 'ink', 'end') : text(0, bottom - 6, label, 'ink')}${text(right - 4, bottom - 6, peakText, 'faint', 'end')}</g>\n`;
+${fits ? text(left - 6, top + 11, label, 'ink', 'end') : text(0, top + 11, label, 'ink')}<g class="peak">${text(left - 6, top + 23, `peak ${figure}`, 'faint', 'end')}</g></g>\n`;
+}
+
+function loadCaptionOf({ tiers, windowUs }: LoadSeries, width: number): string {
+  const meanings = [
+    tiers.some(({ unit }) => unit === 'busy-ppm') && `how busy its busiest node is in ${shortDuration(windowUs)}`,
+    tiers.some(({ unit }) => unit !== 'busy-ppm') && 'packets per second',
+  ];
+  const whole = `Load of each tier: ${meanings.filter(Boolean).join(', or ')}`;
+  return whole.length * boldLetterWidth < width ? whole : 'Load of each tier';
 }
 
 /** A fault that never ends has only its line, because its band would cover all later ones. */

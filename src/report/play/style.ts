@@ -42,12 +42,12 @@ button[aria-pressed=true] { box-shadow: 0 0 0 2px var(--packet); color: var(--in
 .actions > .offer[aria-disabled=false] { border-color: var(--fault); color: var(--fault); }
 
 .panel { margin-bottom: 10px; padding: 8px 12px; border: 1px solid var(--rule); border-radius: 10px; background: var(--paper); }
-.panel header p { flex: 1; color: var(--faint); font-size: 12px; line-height: 16px; max-height: 32px; overflow: hidden; }
+.panel header p { flex: 1; container-type: inline-size; color: var(--faint); font-size: 12px; line-height: 16px; max-height: 32px; overflow: hidden; }
 .panel header { height: 32px; }
 .panel .guarantees { grid-template-columns: repeat(auto-fit, minmax(100px, 1fr)); }
 .panel .guarantees li { padding: 4px 6px; font-size: 11px; }
 .panel .guarantees b { font-size: clamp(11px, 0.9vw, 14px); }
-.run-chart { grid-column: 1 / -1; padding: 8px 12px; border: 1px solid var(--rule); border-radius: 6px; background: var(--paper); }
+.run-chart { grid-column: 1 / -1; overflow: hidden; padding: 8px 12px; border: 1px solid var(--rule); border-radius: 6px; background: var(--paper); }
 .panel header code { color: var(--faint); font-size: 11px; white-space: nowrap; }
 
 .panel { container-type: inline-size; }
@@ -75,6 +75,7 @@ button[aria-pressed=true] { box-shadow: 0 0 0 2px var(--packet); color: var(--in
 
 .panel .chats { grid-template-columns: repeat(var(--narrow), minmax(0, 1fr)); max-height: 320px; overflow: auto; }
 @container (min-width: 560px) { .panel .chats { grid-template-columns: repeat(var(--wide), minmax(0, 1fr)); } }
+@container (max-width: 120px) { .panel header p span { display: none; } }
 @container (max-width: 400px) { .panel header code { display: none; } }
 .chat > div { display: flex; flex-direction: column-reverse; height: 104px; overflow: hidden auto; }
 .findings { max-height: 130px; overflow: auto; }

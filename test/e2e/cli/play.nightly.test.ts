@@ -113,6 +113,7 @@ describe.skipIf(chromiumPath === undefined)('in Chromium', () => {
     expect(await rowLengths(screens)).toEqual([6]);
     expect((await boxesOf(screens)).filter(({ y, height }) => y + height > 900)).toEqual([]);
     expect(await links()).toBe(1);
+    expect(await page.locator('.run-chart .tier').count()).toBe(6);
 
     await button(/^post from c1/).press('Enter');
     await click('End');

@@ -84,29 +84,73 @@ describe.skipIf(chromiumPath === undefined)('in a browser (skipped if Chromium i
     return { page, pane, selectedIn, event: () => page.textContent('.event') };
   }
 
-  it('a report opens with the block and the arrows of each finding, and leads to its whole run', async () => {
+  it('a report of one finding has its block and its whole run', async () => {
     const { page, pane } = await open('failures/report.html');
-    expect(await page.textContent('.overview')).toMatch(/failed.*A message is lost.*tutti replay .*power-loss \d/s);
-    expect(await page.isVisible('.overview svg')).toBe(true);
-    await page.click('.block a');
     await pane('Diagram').waitFor();
+    expect(await page.textContent('main')).toMatch(/failed.*A message is lost.*tutti replay .*power-loss \d/s);
     expect(await pane('Diagram').textContent()).toMatch(/writes c1-13.*loses power.*applies c1-101/);
     const block = await page.locator('.block .steps li span').allTextContents();
     expect(block.length).toBeGreaterThan(3);
     for (const text of block) expect(unwrapped(replayed)).toContain(text);
-    await page.goBack();
-    await page.locator('.overview').waitFor();
   });
 
-  it('a page opens with the block and its arrows in view, and the diagram stays in view', async () => {
+  const gatewayCrash = `topology: { clients: 4, rooms: 1 }
+workload: { broadcasts: 10, every: 100ms }
+faults: [{ at: 500ms, crash: gateway, restart: 200ms }]`;
+
+  it('a report of several findings lists them, and opens each one by keyboard', async () => {
+    writeFileSync(join(folder, 'feed.yaml'), `protocol: newsfeed\n${gatewayCrash}`);
+    await tuttiIn(folder, ['run', 'feed.yaml', '-r', 'html', '-o', 'feed']);
+    const { page } = await open('feed/report.html');
+    const titles = await page.locator('.finding-list a').allTextContents();
+    expect(titles).toEqual(['A message is lost after a crash', 'A client misses a message after a crash']);
+    for (const title of titles) {
+      await page.getByRole('link', { name: title }).press('Enter');
+      await page.locator('.run:visible .sequence').waitFor();
+      expect(await page.locator('.block:visible').textContent()).toContain(title);
+      expect(await page.locator('.chart:visible .noticed').count()).toBe(1);
+      await page.goBack();
+    }
+  });
+
+  it('a pass has five green tiles and the chart, at each width', async () => {
+    const scenario = `protocol: channel-servers\ndeadlines: { delivery: 500ms }\n${gatewayCrash}`;
+    writeFileSync(join(folder, 'pass.yaml'), scenario);
+    await tuttiIn(folder, ['run', 'pass.yaml', '-r', 'html', '-o', 'pass']);
+    for (const width of [1366, 900, 390]) {
+      const { page } = await open('pass/report.html', '', width);
+      expect(await page.locator('.holds').count()).toBe(5);
+      const chart = page.locator('.chart:visible');
+      expect(await chart.locator('.band').allTextContents()).toEqual(['At 500ms: crash of gw2, for 200ms']);
+      expect(await chart.locator('.p50 circle').count()).toBe(10);
+      expect(await chart.locator('.tier').count()).toBe(6);
+      expect(await page.locator('.block, .sequence').count()).toBe(0);
+      expect(await page.evaluate('document.documentElement.scrollWidth')).toBe(width);
+    }
+  });
+
+  it('the page of a log has the block and the chat windows', async () => {
+    const lines = [
+      ...['a', 'b'].map((message) => ({ event: 'broadcast', node: 'ann', message })),
+      ...['a', 'b'].map((message) => ({ event: 'delivered', node: 'ann', message })),
+      ...['b', 'a'].map((message) => ({ event: 'delivered', node: 'bob', message })),
+    ];
+    writeFileSync(join(folder, 'chat.jsonl'), lines.map((line) => `${JSON.stringify(line)}\n`).join(''));
+    await tuttiIn(folder, ['check', 'chat.jsonl', '--html', 'log.html']);
+    const { page } = await open('log.html');
+    expect(await page.locator('.violated b').allTextContents()).toEqual(['ordered']);
+    expect(await page.textContent('.chat.affected')).toMatch(/bob sees.*wrong order/s);
+    expect(await page.textContent('main')).not.toContain('For the diagram');
+  });
+
+  it('a page opens with the title of its finding in view, and a row of the block scrolls the diagram', async () => {
     const { page, pane } = await open('run.html');
     const isInView = async (selector: string) => {
       const box = await page.locator(selector).last().boundingBox();
       return box !== null && box.y >= 0 && box.y + box.height <= 768;
     };
     await pane('Diagram').waitFor();
-    for (const part of ['.block', '.sequence .arrow', '.sequence .violation'])
-      expect(await isInView(part), part).toBe(true);
+    for (const part of ['.violated', '.chart:visible', '.block h2']) expect(await isInView(part), part).toBe(true);
     await page.click('.block .violation');
     expect(await isInView('.sequence .exact.violation')).toBe(true);
   });
@@ -145,13 +189,13 @@ describe.skipIf(chromiumPath === undefined)('in a browser (skipped if Chromium i
   });
 
   it('fits a phone, has a dark theme, and prints a picture', async () => {
-    const { page, pane } = await open('failures/report.html', '#finding-1', 390);
+    const { page, pane } = await open('failures/report.html', '', 390);
     await pane('Diagram').waitFor();
     expect(await page.evaluate('document.documentElement.scrollWidth')).toBe(390);
     await page.emulateMedia({ colorScheme: 'dark' });
     expect(await page.evaluate('getComputedStyle(document.body).backgroundColor')).toBe('rgb(20, 23, 28)');
     await page.emulateMedia({ media: 'print' });
-    expect([await page.isVisible('.run svg'), await page.isVisible('.sequence')]).toEqual([true, false]);
+    expect([await page.isVisible('.static svg'), await page.isVisible('.sequence')]).toEqual([true, false]);
   });
 
   it('has the whole payloads and logs of programs, and shows no handshake', async () => {
@@ -173,7 +217,9 @@ describe.skipIf(chromiumPath === undefined)('in a browser (skipped if Chromium i
   it('opens a run of 100,000 events, from the first to the last', async () => {
     const scenario =
       'protocol: chat-server\ntopology: { clients: 10, rooms: 1 }\nworkload: { broadcasts: 5700, every: 20ms }';
-    writeFileSync(join(folder, 'long.yaml'), scenario);
+    // Only a run with a finding has a diagram.
+    const lateLoss = 'mutant: ack-before-sync\nfaults: [{ at: 113s, power-loss: chat1, restart: 100ms }]';
+    writeFileSync(join(folder, 'long.yaml'), `${scenario}\n${lateLoss}`);
     await tutti(folder, ['replay', 'long.yaml', '--html', 'long.html']);
     const { page, pane, event } = await open('long.html');
     await page.getByLabel('Events').selectOption('all');

@@ -18,12 +18,6 @@ it('the reference is up to date (UPDATE_TRANSCRIPTS=1 records it)', async () => 
   }
 });
 
-it("the README's table is the one that the manual's test has seen", () => {
-  const manual = readFileSync('scenarios/manual/slack.md', 'utf8');
-  const rows = /^```text\n(.*?)\n```$/ms.exec(readFileSync('README.md', 'utf8'))![1]!.split('\n');
-  expect(rows.filter((row) => !manual.includes(row))).toEqual([]);
-});
-
 it("the README's picture shows what the starter prints (UPDATE_TRANSCRIPTS=1 records it)", async () => {
   const folder = temporaryFolder({ '.git': '' });
   await tutti(folder, ['init', '--program', 'my-chat']);

@@ -2,7 +2,7 @@
  * The list of the user's actions, the checkboxes that turn faults on and off, and the panes shared with the HTML
  * report.
  */
-import { useMemo, useState } from 'preact/hooks';
+import { useLayoutEffect, useMemo, useRef, useState } from 'preact/hooks';
 import { EventDetails } from '../../pictures/browser/event-details.tsx';
 import { NodeStates } from '../../pictures/browser/node-states.tsx';
 import { indicesOf, previous } from '../../pictures/browser/selection.ts';
@@ -54,8 +54,19 @@ export function ActionList({ runs, actions, onAction }: ListProps) {
 }
 
 export function RunChart({ chart }: { readonly chart: ChartData }) {
-  const content = useMemo(() => chartOf(chart, Math.min(640, innerWidth - 48)), [chart]);
-  return <Embedded class="run-chart" content={content} />;
+  const box = useRef<HTMLDivElement>(null);
+  const [width, setWidth] = useState(0);
+  useLayoutEffect(() => {
+    const observer = new ResizeObserver(([entry]) => setWidth(Math.floor(entry?.contentRect.width ?? 0)));
+    if (box.current !== null) observer.observe(box.current);
+    return () => observer.disconnect();
+  }, []);
+  const content = useMemo(() => (width === 0 ? undefined : chartOf(chart, width)), [chart, width]);
+  return (
+    <div class="run-chart" ref={box}>
+      {content && <Embedded content={content} />}
+    </div>
+  );
 }
 
 export function Details({ frame, seek }: Pick<Playback, 'seek'> & { readonly frame: Frame }) {

@@ -83,8 +83,8 @@ export function Player({ data, setup, actions, onActions }: PlayerProps) {
             ))}
           </nav>
         )}
-        <ActionList runs={runs} actions={actions} onAction={(action) => act({ action, atUs: playback.cursor.atUs })} />
         {focused && <RunChart chart={focused.scene.chart} />}
+        <ActionList runs={runs} actions={actions} onAction={(action) => act({ action, atUs: playback.cursor.atUs })} />
         {focused && <Details frame={focused} seek={playback.seek} />}
       </div>
     </div>

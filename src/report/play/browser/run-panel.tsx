@@ -33,7 +33,9 @@ export function RunPanel({ run: { scene, saved, error, stage }, frame, onSeek, .
     <section class={`panel ${stage}`} aria-label={name}>
       <header>
         <h2>{scene?.protocol ?? (isBusy ? 'Running…' : 'No result')}</h2>
-        <p title={scene?.summary}>{scene?.summary}</p>
+        <p title={scene?.summary}>
+          <span>{scene?.summary}</span>
+        </p>
         {saved?.digest && <code title="Digest of the run">{saved.digest}</code>}
         <button type="button" disabled={isBusy || saved === undefined} onClick={save}>
           Save

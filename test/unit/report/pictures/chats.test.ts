@@ -1,5 +1,6 @@
 import { expect, it } from 'vitest';
 import { prepareScenario } from '../../../../src/api/inputs.ts';
+import { chatOf } from '../../../../src/report/pictures/chats/chat.ts';
 import type { FindingChats } from '../../../../src/report/pictures/chats/finding-chats.ts';
 import { chatsOfLog } from '../../../../src/report/pictures/chats/of-log.ts';
 import { findingChatsMarkup } from '../../../../src/report/pictures/chats/window.ts';
@@ -89,10 +90,24 @@ it('escapes the names and the texts of a log', () => {
 
 const limits = { rows: 1, nodes: 10, payloadLength: 0 };
 
-it('shows the message that a client has got in place of another one', () => {
+it('marks no client for a replaced message if nobody has got its replacement', () => {
   const { chats, result } = recordDiagram(statedOptions(inlineScenario(forgetfulServer)), limits);
-  const { messageId, related } = result.finding!;
-  expect(linesOf(chats!).join('\n')).toContain(`[${related} in place of ${messageId}]`);
+  const lines = linesOf(chats!).join('\n');
+  expect(lines).toContain(`(${result.finding!.related})`);
+  expect(lines).not.toContain('[');
+});
+
+it('shows the message that a client has got in place of another one', () => {
+  const delivery = {
+    kind: 'delivered',
+    event: 5,
+    room: 'general',
+    message: { id: 'b', text: '' },
+    position: 1,
+  } as const;
+  const finding = { kind: 'lost', event: 4, message: { id: 'a', text: '' }, related: 'b', position: 1 } as const;
+  const chat = chatOf('bob', [delivery], { ...finding, isAffected: false, sentEvent: 1, isEarlier: () => false });
+  expect(chat.bubbles).toMatchObject([{ id: 'b', mark: 'in place of a' }]);
 });
 
 it('puts a message that a client has missed while it was offline between those two notes', () => {

@@ -39,13 +39,13 @@ describe('the chart', () => {
     const { text } = chartOf(overviewWith().chart!, 760);
     expect(text).toMatch(/>crash of cs1, until the end<.*>power loss of db</s);
     expect(text).toContain('deadline without faults: 2s');
-    expect(text).toMatch(/channel ×2<.*\n.*packets\/s[\s\S]*gateway ×2<.*\n.*% busy/);
+    expect(text).toMatch(/channel ×2<.*\n.*peak [\d.]+\/s[\s\S]*gateway ×2<.*\n.*peak [\d.]+% busy/);
     expect(text).not.toMatch(/NaN|Infinity/);
   });
 
   it('says so if nothing was delivered', () => {
     const { text } = chartOf(overviewWith('workload.broadcasts=0').chart!, 360);
-    expect(text).toContain('No message was delivered.');
+    expect(text).toContain('No message of the workload was delivered.');
     expect(text).not.toMatch(/NaN|Infinity/);
   });
 
