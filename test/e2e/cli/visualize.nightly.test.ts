@@ -218,7 +218,8 @@ faults: [{ at: 500ms, crash: gateway, restart: 200ms }]`;
     const scenario =
       'protocol: chat-server\ntopology: { clients: 10, rooms: 1 }\nworkload: { broadcasts: 5700, every: 20ms }';
     // Only a run with a finding has a diagram.
-    const lateLoss = 'mutant: ack-before-sync\nfaults: [{ at: 113s, power-loss: chat1, restart: 100ms }]';
+    const lateLoss =
+      'mutant: ack-before-sync\nfaults: [{ after: { sent: ack }, nth: 5600, power-loss: it, restart: 100ms }]';
     writeFileSync(join(folder, 'long.yaml'), `${scenario}\n${lateLoss}`);
     await tutti(folder, ['replay', 'long.yaml', '--html', 'long.html']);
     const { page, pane, event } = await open('long.html');
