@@ -158,5 +158,5 @@ function punctualityOf({ checked: { deliveryDeadlineUs }, deliveriesByDeadline }
   if (min === null) return undefined;
   const deadline = min === max ? shortDuration(max) : 'the deadline';
   if (deliveriesByDeadline.after === 0) return `all within ${deadline}`;
-  return `${percentWithinDeadline(deliveriesByDeadline)}% within ${deadline}; the rest is exempt`;
+  return `${percentWithinDeadline(deliveriesByDeadline)}% within ${deadline}; faults or backlogs delayed the rest`;
 }

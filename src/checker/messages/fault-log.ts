@@ -154,11 +154,13 @@ export class FaultLog {
       if (startUs === undefined || undrawnFaults.has(name)) return [];
       if (node === undefined) return [{ name, node, startUs, endUs }];
       const isPowerLoss = name === 'crash' && lostPower?.(node, fault) === true;
+      const kind = isPowerLoss ? 'power-loss' : name;
+      const isFinal = name === 'crash' && fault.startSeq >= this.finalCrashSeq;
       // For the checker, the crash of a lost server ends with the other faults. But that server never restarts.
       const retiredUs = name === 'crash' ? retiredUsOf?.(node) : undefined;
       const isPermanent = retiredUs !== undefined && retiredUs <= (endUs ?? retiredUs);
       return [
-        { name: isPowerLoss ? 'power-loss' : name, node: nameOfNode(node), startUs, endUs: isPermanent ? null : endUs },
+        { name: isFinal ? `final-${kind}` : kind, node: nameOfNode(node), startUs, endUs: isPermanent ? null : endUs },
       ];
     });
   }

@@ -13,7 +13,7 @@ import { simulate } from '../../api/simulate.ts';
 import { assert, defined } from '../../base/assert.ts';
 import { shippedPath } from '../../base/installation/shipped-files.ts';
 import { ExitCode } from '../../judge/exit-codes.ts';
-import { formatCount, searchSummary } from '../../report/index.ts';
+import { commandLine, formatCount, searchSummary } from '../../report/index.ts';
 import { replaySummary } from '../../report/replay-summary.ts';
 import { summaryText, verdictText } from '../../report/text.ts';
 import { InputError } from '../../scenario/errors.ts';
@@ -142,10 +142,11 @@ async function showPlan(folder: string, terminal: Terminal): Promise<string> {
   const { failure } = loss;
   assert(failure.finding.kind === 'lost', `the tour finds a lost message, and not: ${failure.finding.description}`);
   terminal.print(summaryText(searchSummary(report, { out: output.path, unwritten: output.failedFiles }), colors));
+  const file = join(output.path, defined(loss.file, 'the file of the lost message'));
   const page = join(output.path, 'lost.html');
-  writeFileSync(page, runPage(failureToDraw(failure, prepared, 'tutti tour')));
+  writeFileSync(page, runPage(failureToDraw(failure, prepared, commandLine({ command: 'replay', file }))));
   terminal.print(`\n  See the finding in a browser: ${page}\n`);
-  return join(output.path, defined(loss.file, 'the file of the lost message'));
+  return file;
 }
 
 async function showReplay(folder: string, file: string, terminal: Terminal): Promise<void> {
@@ -175,7 +176,7 @@ async function showTitle(title: string, terminal: Terminal): Promise<void> {
 const nextSteps = `Next:
   npx tutti compare                 which guarantees each of tutti's protocols keeps
   npx tutti play                    a web page where you inject the faults by hand
-  npx tutti run channel-100k        the room of step 2, with 100,000 members
+  npx tutti run channel-100k        step 2 with ten times as many members, and a deadline
   npx tutti init                    in your project: writes the files that test your own application
   npx tutti init --program my-chat  writes a small Node chat, to try all of this
   scenarios/manual/first-chat.md    find and fix the bugs of a small chat, with only Node

@@ -36,6 +36,7 @@ const rowHeight = 17;
 const latencyHeights = { pass: 190, finding: 100 };
 const tierHeight = 30;
 const maxFaultRows = 5;
+const minLoadSteps = 4;
 /** The share of the width for the time after the last send, which may be far longer than the rest of the run. */
 const idleShare = 0.2;
 
@@ -90,14 +91,15 @@ function descriptionOf({ latency, faults }: ChartData): string {
   return `A chart of the run. ${deliveries}. ${faults.slice(0, maxFaultRows).map(bandText).join('. ')}`.trim();
 }
 
-function timeAxisOf({ latency, faults, findingUs = 0, endUs: runEndUs }: ChartData, width: number): TimeAxis {
+function timeAxisOf({ latency, load, faults, findingUs = 0, endUs: runEndUs }: ChartData, width: number): TimeAxis {
   const left = 108;
   const right = width - 14;
   const endUs = Math.max(1_000, runEndUs);
   const sendsUs = latency.points.map(({ sentUs }) => sentUs + latency.stepUs);
   const faultsUs = faults.map(({ startUs }) => startUs).filter((atUs) => sendsUs.length === 0 || atUs < findingUs);
-  const lastUs = 1.15 * Math.max(0, ...sendsUs, ...faultsUs);
-  if (lastUs === 0 || lastUs > endUs / 2)
+  // A finer scale than the steps of the load would show traffic at times without any.
+  const lastUs = Math.max(minLoadSteps * load.stepUs, 1.15 * Math.max(0, ...sendsUs, ...faultsUs));
+  if (lastUs > endUs / 2 || sendsUs.length + faultsUs.length === 0)
     return { x: scaleLinear([0, endUs], [left, right]), left, right, busyUs: endUs, endUs };
   const x = scaleLinear([0, lastUs, endUs], [left, right - idleShare * (right - left), right]);
   return { x, left, right, busyUs: lastUs, endUs };
@@ -186,9 +188,9 @@ function tierOf(
 ${fits ? text(left - 6, top + 11, label, 'ink', 'end') : text(0, top + 11, label, 'ink')}<g class="peak">${text(left - 6, top + 23, `peak ${figure}`, 'faint', 'end')}</g></g>\n`;
 }
 
-function loadCaptionOf({ tiers, windowUs }: LoadSeries, width: number): string {
+function loadCaptionOf({ tiers }: LoadSeries, width: number): string {
   const meanings = [
-    tiers.some(({ unit }) => unit === 'busy-ppm') && `how busy its busiest node is in ${shortDuration(windowUs)}`,
+    tiers.some(({ unit }) => unit === 'busy-ppm') && 'its busiest node in percent',
     tiers.some(({ unit }) => unit !== 'busy-ppm') && 'packets per second',
   ];
   const whole = `Load of each tier: ${meanings.filter(Boolean).join(', or ')}`;

@@ -11,6 +11,7 @@ import { paragraphOf } from '../text.ts';
 import type { FindingChats } from './chats/finding-chats.ts';
 import { findingChatsMarkup } from './chats/window.ts';
 import type { DiagramData } from './diagram-data.ts';
+import { keyMarkup } from './key.ts';
 import { Markup, markup } from './markup.ts';
 import { type Overview, overviewMarkup } from './overview.ts';
 import { blockMarkup, resultsMarkup, verdictMarkup } from './parts.ts';
@@ -81,7 +82,7 @@ ${run.overview && overviewMarkup(run.overview)}${runMarkup(run, index + 1)}</sec
 function runMarkup(run: PageRun, number: number | undefined): Markup {
   const { block, chats, screens, warning } = run;
   return markup`<div class="finding">
-<div>${warningMarkup(warning)}${blockMarkup(block, number)}${chats && findingChatsMarkup(chats)}${screensMarkup(screens)}</div>
+<div>${warningMarkup(warning)}${blockMarkup(block, number)}${keyMarkup}${chats && findingChatsMarkup(chats)}${screensMarkup(screens)}</div>
 ${diagramMarkup(run)}
 </div>`;
 }

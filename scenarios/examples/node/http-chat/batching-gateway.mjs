@@ -12,7 +12,7 @@ const server = createServer(async (request, response) => {
     return;
   }
   batch.push(await text(request));
-  response.end('said');
+  response.end('done');
 });
 server.listen(3000);
 

@@ -20,7 +20,7 @@ const server = createServer(async (request, response) => {
   }
   messages.push(await text(request));
   for (const listener of listeners.values()) send(listener, messages.length);
-  response.end('said');
+  response.end('done');
 });
 server.listen(3000);
 

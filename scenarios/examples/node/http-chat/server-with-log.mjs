@@ -21,7 +21,7 @@ const server = createServer(async (request, response) => {
   appendFileSync(log, record);
   messages.push(message);
   for (const listener of listeners) send(listener, messages.length);
-  response.end('said');
+  response.end('done');
 });
 server.listen(3000);
 
