@@ -56,8 +56,8 @@ export function replaySummary(replay: Replay, parts: ReplayParts): Summary {
 export function commandAfterReplay(replay: Replay, file: string, choices: RecheckChoices): string | undefined {
   const { answer, changes, failure, finding, result, verdict } = replay;
   const { protocol, set } = choices;
-  if (isInDoubt(replay)) return undefined;
-  if (verdict !== 'failed') return commandLine({ command: 'keep', file, options: { protocol, set } });
+  if (verdict !== 'failed')
+    return isInDoubt(replay) ? undefined : commandLine({ command: 'keep', file, options: { protocol, set } });
   if (answer !== 'occurs') {
     const options = { protocol: protocol ?? failure.protocol, mutant: failure.mutant, set };
     return failure.scenario && commandLine({ command: 'explore', file: failure.scenario, options });

@@ -54,17 +54,18 @@ export function pictureOf(diagram: DiagramData): Picture {
 export function pageOf(project: string, overview: Overview, runs: readonly PageRun[], summary: Summary): string {
   const title = titleOf(project, summary);
   const heading = markup`<h1>${verdictMarkup(summary.verdict)}</h1>${summary.preface?.map(warningMarkup)}`;
-  const [first] = runs;
-  if (runs.length <= 1) {
-    const top = overviewMarkup({ ...overview, chart: first?.overview?.chart ?? overview.chart });
-    const body = markup`${heading}${top}${first && runMarkup(first, undefined)}${resultsMarkup(summary)}`;
-    return documentOf(title, markup`<main class="run">${body}</main>`);
-  }
   const idOf = (index: number) => `finding-${index + 1}`;
   const linkTo = (file: string) => {
     const index = runs.findIndex((run) => run.file === file);
     return index < 0 ? undefined : `#${idOf(index)}`;
   };
+  const [first] = runs;
+  if (runs.length <= 1) {
+    const top = overviewMarkup({ ...overview, chart: first?.overview?.chart ?? overview.chart });
+    const finding = first && markup`<div id="${idOf(0)}">${runMarkup(first, undefined)}</div>`;
+    const body = markup`${heading}${top}${finding}${resultsMarkup(summary, linkTo)}`;
+    return documentOf(title, markup`<main class="run">${body}</main>`);
+  }
   const items = runs.map(
     ({ block: { title, guarantee, sentences } }, index) =>
       markup`<li><a href="#${idOf(index)}">${title}</a> <small>(${guarantee})</small><p>${paragraphOf(sentences)}</p></li>\n`,

@@ -24,6 +24,6 @@ it('names an unknown host, and quotes what the server has printed', () => {
   const scenario = JSON.stringify({ programs, topology: { rooms: ['general'] } });
   const folder = temporaryFolder({ 'server.cjs': server, 'client.mjs': client, 'chat.yaml': scenario });
   expect(() => simulate(join(folder, 'chat.yaml'))).toThrow(
-    /failed: status 500.*"mail\.example".*server: cannot send the welcome mail/s,
+    /failed: status 500.*last output of server:\s+cannot send the welcome mail.*"mail\.example"/s,
   );
 });
