@@ -1,4 +1,4 @@
-/** Laws of rooms' packets: they survive their codec, nothing else does, and no client or gateway fails by them. */
+/** Laws of raft-chat's packets: they survive their codec, nothing else does, and they break no client or gateway. */
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { frameOverheadBytes, messageOf, writeFrame } from '../../src/contract/bytes/index.ts';

@@ -155,7 +155,7 @@ describe('a lone replica that falls silent because its disk rots', () => {
   });
 });
 
-describe('a run of rooms', () => {
+describe('a run of raft-chat', () => {
   const judged = (keys: string) => {
     const { scenario, protocol } = inlineScenario(
       `protocol: raft-chat, heal: { within: 2s }, workload: { broadcasts: 40, every: 30ms, reads: 10 }, ${keys}`,

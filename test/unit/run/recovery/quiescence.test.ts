@@ -87,7 +87,7 @@ it('does not advise the protocol to turn the check off', () => {
   expect(violationsWith(echo)).toMatch(/^not-quiescent: (?!.*neverQuiescent)/s);
 });
 
-it('a client of rooms stops asking for the messages of a deleted room', () => {
+it('a client of raft-chat stops asking for the messages of a deleted room', () => {
   const { scenario, protocol } =
     inlineScenario(`protocol: raft-chat, topology: { clients: 2, rooms: 1 }, settings: { page: 1, window: 1 },
     network: { latency: wan }, workload: { broadcasts: 60, every: 5ms, rejected: 100% },

@@ -31,7 +31,7 @@ function scene() {
   return { host, client, welcome, page, delivered };
 }
 
-describe('a client of rooms', () => {
+describe('a client of raft-chat', () => {
   it('accepts only pages sent after its welcome', () => {
     const { welcome, page, delivered } = scene();
     welcome(7, 3);
