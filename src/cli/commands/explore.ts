@@ -88,7 +88,7 @@ five minutes of CPU time. A protocol with chaos gets ${randomSearchRuns.default}
 Exit codes:
   0    passed
   1    failed: there is a finding that the scenario neither expects nor lists as known
-  2    wrong options, scenario or protocol, or a report could not be written
+  2    wrong options, scenario, protocol or setup, or a report could not be written
   3    inconclusive: the report gives the reason and the remedy
   4    not deterministic: a repeated run differs from the first one
   70   a bug in tutti

@@ -46,7 +46,7 @@ To trace or draw one run, use tutti replay SCENARIO:SEED.
 Exit codes (if several apply, the first of 130, 70, 2, 4, 1, 3, 0 is used):
   0    passed
   1    failed: there is a finding that the scenario neither expects nor lists as known
-  2    wrong options, scenario or protocol
+  2    wrong options, scenario, protocol or setup
   3    inconclusive: the report gives the reason and the remedy
   4    not deterministic: a repeated run differs from the first one
   70   a bug in tutti
