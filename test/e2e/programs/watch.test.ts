@@ -7,7 +7,7 @@ import { fakeTerminal } from '../../support/fake-terminal.ts';
 import { runAlone } from '../../support/single-program.ts';
 import { temporaryFolder } from '../../support/temporary-folder.ts';
 
-function projectWith(server: string, client = ''): string {
+function projectWith(server: string, client = '', keys = 'workload: { broadcasts: 0 }'): string {
   return temporaryFolder({
     '.git': '',
     'server.cjs': server,
@@ -15,7 +15,7 @@ function projectWith(server: string, client = ''): string {
     'tutti.yaml': `programs:
   server: { run: ./server.cjs, env: { DB_PASSWORD: Correct-Horse } }
   client: { run: ./client.cjs, role: client, count: 2, after: [server] }
-workload: { broadcasts: 0 }`,
+${keys}`,
   });
 }
 
@@ -46,6 +46,12 @@ it.skipIf(process.platform === 'win32').each([
   expect(out).toMatch(/^server \| 0\.0\d+s {2}\[2Jup \*{13}\nserver \| 0\.05\d+s last\n/);
   expect(err).toMatch(/at 5\d(\.\d+)?ms of virtual time, while tutti was waiting for server to be ready/);
   expect(err).toMatch(/server: is running.*\n +c1, c2: has not started/);
+});
+
+it.skipIf(process.platform === 'win32')('says what the short run was waiting for', async () => {
+  const client = `require('tutti/user').user.on('broadcast', () => { console.log('last'); for (;;); })`;
+  const { err } = await interrupt('SIGINT', projectWith(listen, client, ''), 'run', 'tutti.yaml', '--logs');
+  expect(err).toContain('while tutti was waiting for the workload to end');
 });
 
 it('prints the log of each seed once, although the first is repeated, and shows what it waits for', async () => {
