@@ -107,7 +107,7 @@ export class RunFaults implements Property {
 
   /** A normal disconnect affects only one virtual user. A silent loss of the network affects the whole machine. */
   requested(node: NodeId, operation: Operation): void {
-    if (operation.kind === 'connect') this.#end(this.#disconnected, node);
+    if (operation.kind === 'connect') this.#end(this.#disconnected, node, 'disconnect');
     if (operation.kind !== 'disconnect') return;
     const place = operation.isSilent ? this.#placeOf(node) : { scope: this.#scopeOf(node), node };
     this.#begin(this.#disconnected, node, 'disconnect', place);
@@ -118,9 +118,9 @@ export class RunFaults implements Property {
   }
 
   crashed(node: NodeId, isExit?: boolean): void {
-    this.#end(this.#paused, node);
-    this.#end(this.#disconnected, node);
-    for (const user of this.#facts.otherUsers?.get(node) ?? []) this.#end(this.#disconnected, user);
+    this.#end(this.#paused, node, 'pause');
+    this.#end(this.#disconnected, node, 'disconnect');
+    for (const user of this.#facts.otherUsers?.get(node) ?? []) this.#end(this.#disconnected, user, 'disconnect');
     this.#add({ type: 'fault', ...this.#placeOfCrash(node), name: isExit ? 'exit' : 'crash' });
   }
 
@@ -141,15 +141,15 @@ export class RunFaults implements Property {
   }
 
   unpaused(node: NodeId): void {
-    this.#end(this.#paused, node);
+    this.#end(this.#paused, node, 'pause');
   }
 
   degraded(node: NodeId, name?: string): void {
     this.#add({ type: 'fault', ...this.#placeOf(node), name });
   }
 
-  recovered(node: NodeId): void {
-    this.#add({ type: 'recovered', ...this.#placeOf(node) });
+  recovered(node: NodeId, name?: string): void {
+    this.#add({ type: 'recovered', ...this.#placeOf(node), name });
   }
 
   outageStarted(outage: LinkOutage): void {
@@ -161,7 +161,7 @@ export class RunFaults implements Property {
   outageEnded(outage: LinkOutage): void {
     const places = this.#outages.get(outage) ?? this.#placesOf(outage);
     this.#outages.delete(outage);
-    for (const place of places) this.#add({ type: 'recovered', ...place });
+    for (const place of places) this.#add({ type: 'recovered', name: 'link-outage', ...place });
   }
 
   /**
@@ -208,10 +208,10 @@ export class RunFaults implements Property {
     this.#add({ type: 'fault', ...place, name });
   }
 
-  #end(active: Map<NodeId, FaultPlace>, node: NodeId): void {
+  #end(active: Map<NodeId, FaultPlace>, node: NodeId, name: string): void {
     const place = active.get(node);
     active.delete(node);
-    if (place !== undefined) this.#add({ type: 'recovered', ...place });
+    if (place !== undefined) this.#add({ type: 'recovered', ...place, name });
   }
 
   /** Returns the location of a fault that hits the node's whole machine. */

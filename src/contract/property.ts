@@ -88,7 +88,7 @@ export interface EnvironmentEvents {
    */
   degraded(node: NodeId, faultName?: string): void;
   /** One cause of `degraded` has ended. A crash ends the causes that belong to the process, such as slowness. */
-  recovered(node: NodeId): void;
+  recovered(node: NodeId, faultName?: string): void;
   /**
    * The node is permanently removed: tutti never restarts it or ends its faults. It may be wiped, down, partitioned,
    * paused or still running. No guarantee applies to it any more.

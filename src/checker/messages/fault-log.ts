@@ -130,12 +130,16 @@ export class FaultLog {
     if (isOfServer && event.stepUs !== undefined) this.#clockSteps.add(node, fault, event.stepUs);
   }
 
+  /** If faults overlap at one place, ends the latest one with the event's name, or else the latest one. */
   end(event: EventOf<'fault' | 'recovered'>): void {
     const { scope, node, peers, name, seq, atUs } = event;
     const isOpen = (each: Fault) => each.endSeq === never && each.isCommand === (name === 'command');
     const isAtPlace = (each: Fault) => each.scope === scope && each.node === node;
     const hitsSameLinks = (each: Fault) => isAtPlace(each) && isSameList(each.peers, peers);
-    const fault = this.#listFor(event).findLast((each) => isOpen(each) && hitsSameLinks(each));
+    const mayEnd = (each: Fault) => isOpen(each) && hitsSameLinks(each);
+    const faults = this.#listFor(event);
+    const named = name === undefined ? undefined : faults.findLast((each) => each.name === name && mayEnd(each));
+    const fault = named ?? faults.findLast(mayEnd);
     if (fault === undefined) return;
     fault.endSeq = seq;
     fault.endUs = atUs;

@@ -131,7 +131,7 @@ export const lineSchema = z.discriminatedUnion('event', [
     node,
   }),
   line('fault', 'a fault begins', fault),
-  line('recovered', 'the fault with this scope, node and peers ends', fault),
+  line('recovered', 'the fault with this scope, node and peers ends; `name` chooses among several', fault),
   line('hold-started', 'the test delays a step of an operation; deadlines wait, and a pending send may fail', {}),
   line('hold-ended', 'the delayed step goes on', {}),
   line(

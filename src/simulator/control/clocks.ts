@@ -52,7 +52,7 @@ export class ClockControl {
     node.clock.start(clock, this.#queue.nowUs);
     if (clock === 'wall') return;
     node.timers?.reschedule();
-    this.#log.observer.recovered(id);
+    this.#log.observer.recovered(id, 'clock-freeze');
   }
 
   /** Ends freezes, except on retired nodes. The offset that a clock has built up stays. */

@@ -31,7 +31,7 @@ export class DiskControl {
     if (!this.#stalled.delete(id)) return;
     this.#recordFault(id, 'stall-end');
     this.#disk(id).resume();
-    this.#log.observer.recovered(id);
+    this.#log.observer.recovered(id, 'disk-stall');
   }
 
   /** No file grows, and none is created, until `clearFull`. */
@@ -47,7 +47,7 @@ export class DiskControl {
     if (!this.#full.delete(id)) return;
     this.#recordFault(id, 'full-end');
     this.#disk(id).setFull(false);
-    this.#log.observer.recovered(id);
+    this.#log.observer.recovered(id, 'disk-full');
   }
 
   /** The next operation of a class fails, as a random disk error does. Returns a function that cancels this. */

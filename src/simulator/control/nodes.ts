@@ -327,7 +327,7 @@ export class NodeControl {
     const node = this.#node(id);
     if (!isSlowed(node, slowdown)) return;
     this.#log.recordEvent({ what: 'slowdown-end', name: slowdown }, id, 0, hashString(slowdown));
-    this.#log.observer.recovered(id);
+    this.#log.observer.recovered(id, slowdown);
     if (slowdown === 'slow-handler') this.#holdMessages(node, false);
     else if (slowdown === 'stop-reading') this.#serviceQueues.resume(node, 'inbox');
     else this.#serviceQueues.clearCost(node);
@@ -376,7 +376,7 @@ export class NodeControl {
           'asks for a restart with `failure()`, but no node restarts under `detector: perfect`; retry the disk operation, or leave disk errors out of the scenario',
       });
     });
-    if (!node.hasStopped) this.#log.observer.recovered(node.id);
+    if (!node.hasStopped) this.#log.observer.recovered(node.id, 'disk-error');
     // A paused or slow process may get its error only after the heal.
     else if (this.#isHealed && !node.retired) this.#stopAfter(node, 0, undefined, { restartUs: 0, isRequested: true });
   }

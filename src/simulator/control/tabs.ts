@@ -40,7 +40,7 @@ export class TabControl {
     if (end === undefined) return;
     node.tabFault = undefined;
     this.#record(node, end);
-    if (isAbsence) this.#log.observer.recovered(id);
+    if (isAbsence) this.#log.observer.recovered(id, fault);
     else this.#log.counters.attempt(fault, id);
     this.#request(node, end);
   }

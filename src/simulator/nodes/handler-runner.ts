@@ -150,11 +150,10 @@ export class HandlerRunner {
     // The last segments may trigger a crash, which must not end the process a second time.
     else this.#call(node, 'kill', '', () => machine.kernel.killProcess());
     // All degradations end with the process, so the checker needs a `recovered` for each.
-    const degradations =
-      slowdowns.filter((slowdown) => isSlowed(node, slowdown)).length +
-      Number(node.tabFault !== undefined && tabFaults[node.tabFault].isAbsence === true) +
-      Number(node.hasStopped) +
-      Number(node.isTerminating);
+    const degradations: string[] = slowdowns.filter((slowdown) => isSlowed(node, slowdown));
+    if (node.tabFault !== undefined && tabFaults[node.tabFault].isAbsence) degradations.push(node.tabFault);
+    if (node.hasStopped) degradations.push('disk-error');
+    if (node.isTerminating) degradations.push('shutdown');
     node.state = 'down';
     node.interruption = undefined;
     node.hasStopped = false;
@@ -170,7 +169,7 @@ export class HandlerRunner {
     node.work = undefined;
     node.mayQueueEvents = false;
     this.#log.observer.crashed(node.id, isExit);
-    for (let nth = 0; nth < degradations; nth++) this.#log.observer.recovered(node.id);
+    for (const name of degradations) this.#log.observer.recovered(node.id, name);
   }
 
   #endPacer(node: SimNode): void {

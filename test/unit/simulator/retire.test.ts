@@ -54,12 +54,12 @@ describe('a retired node', () => {
       simulator.heal();
     });
     simulator.run();
-    expect(notes.lines.filter((line) => line.endsWith('1'))).toEqual([]);
-    expect(notes.lines.filter((line) => line.endsWith('2'))).toEqual([
-      'recovered 2',
-      'recovered 2',
-      'recovered 2',
-      'recovered 2',
+    expect(notes.lines.filter((line) => line.split(' ')[1] === '1')).toEqual([]);
+    expect(notes.lines.filter((line) => line.split(' ')[1] === '2').sort()).toEqual([
+      'recovered 2 clock-freeze',
+      'recovered 2 disk-full',
+      'recovered 2 disk-stall',
+      'recovered 2 slow',
       'unpaused 2',
     ]);
     expect([1, 2].map((id) => simulator.disks.isFull(id))).toEqual([true, false]);

@@ -35,6 +35,14 @@ describe('the chart', () => {
     ]);
   });
 
+  it.each([
+    ['{ at: 300ms, slow: db, for: 500ms }, { at: 600ms, disk-stall: db, for: 1s }', [800_000, 1_600_000]],
+    ['{ at: 300ms, slow: c1, for: 2s }, { at: 600ms, crash: c1, restart: 1s }', [600_000, 1_600_000]],
+    ['{ at: 300ms, disconnect: c1, for: 500ms }, { at: 600ms, slow: c1, for: 1s }', [800_000, 1_600_000]],
+  ])('gives overlapping faults of one node their own ends: %s', (faults, endsUs) => {
+    expect(overviewWith(`faults=[${faults}]`).chart?.faults.map(({ endUs }) => endUs)).toEqual(endsUs);
+  });
+
   it('names the faults, the deadline, and the load of each tier in its unit', () => {
     const { text } = chartOf(overviewWith().chart!, 760);
     expect(text).toMatch(/>crash of cs1, until the end<.*>power loss of db</s);

@@ -82,7 +82,7 @@ describe('a frozen monotonic clock', () => {
   it('continues from its frozen value, and degrades its node until then', () => {
     const { shown, facts, counted } = watch(400, freeze);
     expect(shown).toEqual(['100/100', '200/150', '300/150', '400/200']);
-    expect(facts).toEqual(['booted 1 1', 'degraded 1 clock-freeze', 'recovered 1']);
+    expect(facts).toEqual(['booted 1 1', 'degraded 1 clock-freeze', 'recovered 1 clock-freeze']);
     expect(counted).toEqual({ 'clock-freeze': 1 });
   });
 
@@ -114,7 +114,13 @@ describe('a frozen monotonic clock', () => {
       world.schedule(310, () => world.heal());
     });
     expect(shown).toEqual(['100/100', '200/150', '300/150', '400/240']);
-    expect(facts).toEqual(['booted 1 1', 'degraded 1 clock-freeze', 'crashed 1 false', 'booted 1 2', 'recovered 1']);
+    expect(facts).toEqual([
+      'booted 1 1',
+      'degraded 1 clock-freeze',
+      'crashed 1 false',
+      'booted 1 2',
+      'recovered 1 clock-freeze',
+    ]);
   });
 });
 

@@ -74,7 +74,7 @@ describe('disks', () => {
     ]);
     expect(world.notes.lines.filter((line) => /degraded|recovered/.test(line))).toEqual([
       'degraded 1 disk-stall',
-      'recovered 1',
+      'recovered 1 disk-stall',
     ]);
   });
 
@@ -89,8 +89,8 @@ describe('disks', () => {
     world.simulator.run();
     expect(answers).toEqual(['1 0 done', '1 1 full', '1 2 full', '1 3 done']);
     const facts = world.notes.lines.filter((line) => !line.startsWith('booted'));
-    const error = ['degraded 1 disk-error', 'recovered 1'];
-    expect(facts).toEqual(['degraded 1 disk-full', ...error, ...error, 'recovered 1', 'crashed 1 false']);
+    const error = ['degraded 1 disk-error', 'recovered 1 disk-error'];
+    expect(facts).toEqual(['degraded 1 disk-full', ...error, ...error, 'recovered 1 disk-full', 'crashed 1 false']);
   });
 
   it('rot, and the observer learns of it', () => {
@@ -123,7 +123,7 @@ describe('disks', () => {
       'booted 1 1',
       'degraded 1 disk-error',
       'crashed 1 false',
-      'recovered 1',
+      'recovered 1 disk-error',
       'booted 1 2',
     ]);
     expect(failing.simulator.counters.of('crash')).toBe(0);

@@ -47,7 +47,7 @@ describe('a slow node', () => {
       world.schedule(100, () => world.nodeControl.endSlowdown(2, 'slow'));
     });
     expect(log).toEqual(['20 p10', '100 p15', '100 p16', '100 timer']);
-    expect(facts).toEqual(['booted 2 1', 'degraded 2 slow', 'recovered 2']);
+    expect(facts).toEqual(['booted 2 1', 'degraded 2 slow', 'recovered 2 slow']);
   });
 
   it('handles operations at once, and they take time too', () => {
@@ -85,7 +85,13 @@ describe('a slow node', () => {
       world.schedule(50, () => world.nodeControl.restart(2));
     });
     expect(restarted.log).toEqual(['20 p10', '70 p60', '85 timer']);
-    expect(restarted.facts).toEqual(['booted 2 1', 'degraded 2 slow', 'crashed 2 false', 'recovered 2', 'booted 2 2']);
+    expect(restarted.facts).toEqual([
+      'booted 2 1',
+      'degraded 2 slow',
+      'crashed 2 false',
+      'recovered 2 slow',
+      'booted 2 2',
+    ]);
   });
 
   it('has disk operations on time, and queues their callbacks', () => {
@@ -111,7 +117,7 @@ describe('a client that stops reading', () => {
     });
     expect(log).toEqual(['35 timer', '40 connect', '100 p10', '100 p15']);
     expect(facts).toContain('degraded 2 stop-reading');
-    expect(facts.at(-1)).toBe('recovered 2');
+    expect(facts.at(-1)).toBe('recovered 2 stop-reading');
     expect(counted).toEqual({ 'stop-reading': 1 });
   });
 
@@ -167,7 +173,7 @@ describe('a wiped disk', () => {
     });
     simulator.run();
     expect(log).toEqual(['10 finds f', 'written']);
-    expect(notes.lines).toEqual(['booted 1 1', 'degraded 1 slow', 'crashed 1 false', 'recovered 1', 'retired 1']);
+    expect(notes.lines).toEqual(['booted 1 1', 'degraded 1 slow', 'crashed 1 false', 'recovered 1 slow', 'retired 1']);
     expect(Object.fromEntries(simulator.counters.all)).toEqual({ slow: 1, wipe: 1 });
     // What was once durable counts for what was acted on then.
     expect(removed).toEqual([]);
