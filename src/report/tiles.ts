@@ -65,7 +65,7 @@ export function tilesOfLog(checked: CheckResult): readonly Tile[] {
   const gap = skippedChecks.length > 0 ? 'no violation, but see Unchecked' : undefined;
   return allTilesOf({
     ...checked,
-    punctuality: deadlineUs === null ? undefined : `within ${shortDuration(deadlineUs)}`,
+    punctuality: deadlineUs === null ? undefined : `within ${shortDuration(deadlineUs)}, unless a fault delays it`,
     gapOf: (name) => (name === 'persisted' && persistence !== 'tested' ? 'not tested' : gap),
   });
 }

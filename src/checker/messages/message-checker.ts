@@ -450,8 +450,8 @@ export class MessageChecker {
     if (!isFirst) return;
     // A new member may receive old messages from the room's history. Leave those out of the latency statistics.
     const isHistory = (message.committedUs ?? never) < receiver.requestedUs;
-    const sentUs = message.sentUs ?? atUs;
-    if (!message.isProbe && !isHistory) this.#options.onLatency?.(atUs - sentUs, sentUs);
+    const { sentUs } = message;
+    if (sentUs !== undefined && !message.isProbe && !isHistory) this.#options.onLatency?.(atUs - sentUs, sentUs);
     const isStillMissed = this.#declaredLosses.arrived(message);
     if (receiver.showsList) receiver.deliveries.add(message, seq);
     else if (isStillMissed) this.#order.addUnordered(receiver, message, seq);

@@ -13,7 +13,7 @@ export class LogSeries implements LogObserver {
   #faults: readonly FaultPeriod[] = [];
 
   constructor(recording: Recording) {
-    const hasTimes = recording.files.length === 1 && recording.length > 0;
+    const hasTimes = recording.files.length === 1 && recording.countOf('broadcast') > 0;
     this.#startUs = (hasTimes && recording.timeUsOf(0)) || 0;
     this.#endUs = hasTimes ? recording.timeUsOf(recording.length - 1) : undefined;
   }
@@ -29,7 +29,7 @@ export class LogSeries implements LogObserver {
     }));
   }
 
-  /** Null for a log without times, or of several files. */
+  /** Null for a log without times or broadcasts, or of several files. */
   series(): RunSeries | null {
     if (this.#endUs === undefined) return null;
     const endUs = this.#sinceStart(this.#endUs);

@@ -108,3 +108,34 @@ describe('without a finding', () => {
     expect(page).not.toContain('<li class="holds"');
   });
 });
+
+describe('the page of a log', () => {
+  async function pageOfLog(lines: readonly object[], ...options: string[]) {
+    const folder = temporaryFolder({ 'chat.jsonl': lines.map((line) => `${JSON.stringify(line)}\n`).join('') });
+    await tuttiIn(folder, ['check', 'chat.jsonl', '--html', 'log.html', ...options]);
+    return readFileSync(join(folder, 'log.html'), 'utf8');
+  }
+
+  const deliveries = (message: string, time: number) =>
+    ['a', 'b'].map((node) => ({ time, event: 'delivered', node, message, body: message }));
+
+  it('shows no latency for a message without a broadcast', async () => {
+    expect(await pageOfLog(deliveries('m0', 1))).not.toContain('A chart of the run');
+    const sent = { time: 2, event: 'broadcast', node: 'a', message: 'm1' };
+    const page = await pageOfLog([...deliveries('m0', 1), sent, ...deliveries('m1', 42)], '--unfinished');
+    expect(page).toContain('2 deliveries; median 40ms');
+    expect(page).not.toContain('median 0');
+  });
+
+  it('does not say that a delivery has met the deadline if a fault has delayed it', async () => {
+    const lines = [
+      { time: 0, event: 'broadcast', node: 'a', message: 'm1', body: 'm1' },
+      { time: 1, event: 'fault', scope: 'server', node: 'db' },
+      { time: 9000, event: 'recovered', scope: 'server', node: 'db' },
+      { time: 9001, event: 'acknowledged', node: 'a', message: 'm1' },
+      ...deliveries('m1', 9001),
+    ];
+    const page = await pageOfLog(lines, '--set', 'deadlines.delivery=1s');
+    expect(page).toContain('<b>on time</b>within 1s, unless a fault delays it');
+  });
+});
