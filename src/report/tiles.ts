@@ -105,11 +105,11 @@ function firstFindingOf(name: TileName, { findings, failedChecks }: Checked): Fi
   return inOrder.find(({ kind }) => kind === failed.kind) ?? inOrder.at(-1);
 }
 
-function isClaimed(name: TileName, { guarantees: { order, delivery, to, persisted }, punctuality }: Checked): boolean {
+function isClaimed(name: TileName, { guarantees: { order, delivery, persisted }, punctuality }: Checked): boolean {
   return {
     ordered: order.length > 0,
     'exactly-once': delivery !== 'at-least-once',
-    'all-or-nothing': delivery !== 'at-most-once' && to !== 'one',
+    'all-or-nothing': delivery !== 'at-most-once',
     persisted,
     'on time': punctuality !== undefined,
   }[name];
@@ -120,7 +120,7 @@ function weakerClaimOf(name: TileName, { order, to, uniform }: Guarantees): stri
   const limits: string[] = [];
   if (name === 'ordered' && order.length < guaranteeValues.order.length)
     limits.push(`${withoutImpliedClaims(order).join(' and ')} order`);
-  if (name === 'all-or-nothing' && to !== 'members') limits.push(`for ${to} clients`);
+  if (name === 'all-or-nothing' && to !== 'members') limits.push(to === 'one' ? 'for one worker' : `for ${to} clients`);
   if (needsAgreement(name) && !uniform) limits.push('for correct nodes');
   return limits.length === 0 ? undefined : limits.join(', ');
 }

@@ -111,6 +111,7 @@ function stepsOf(
       inFolder(relative(folder, program?.linux?.root ?? '.'), command),
     ),
     ...(client.prepare === undefined ? [] : [client.prepare]),
+    'npx tutti run',
     'npx tutti explore',
   ];
   const steps = [

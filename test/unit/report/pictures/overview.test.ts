@@ -5,8 +5,12 @@ import { describe, expect, it } from 'vitest';
 import { prepareScenario } from '../../../../src/api/inputs.ts';
 import { chartOf } from '../../../../src/report/pictures/chart.ts';
 import { overviewOf } from '../../../../src/report/pictures/overview.ts';
+import { tilesOfLog } from '../../../../src/report/tiles.ts';
 import { faultBandsOf } from '../../../../src/run/counters/fault-bands.ts';
 import { run } from '../../../../src/run/index.ts';
+import { checkHistory } from '../../../../src/run/logs/check.ts';
+import { Recording } from '../../../../src/run/logs/recording.ts';
+import { parseClaims } from '../../../../src/scenario/claims.ts';
 import { caseOfSeed } from '../../../../src/search/load/generated.ts';
 import { countersOf } from '../../../../src/search/totals/of-run.ts';
 import { tuttiIn } from '../../../support/scenario-folder.ts';
@@ -77,6 +81,24 @@ describe('the tile of the deadline', () => {
     [['faults=[]', 'deadlines.delivery=1ms'], 'violated'],
   ])('with %j is %s', (set, status) => {
     expect(overviewWith(...set).tiles.at(-1)).toMatchObject({ name: 'on time', status });
+  });
+});
+
+it('a work queue claims that each job reaches one worker', () => {
+  const lines = [
+    { event: 'broadcast', node: 'a', message: 'm1', body: 'm1' },
+    { event: 'acknowledged', node: 'a', message: 'm1' },
+    { event: 'delivered', node: 'b', message: 'm1', body: 'm1' },
+  ];
+  const recording = new Recording();
+  recording.read(
+    'jobs.jsonl',
+    lines.map((line) => JSON.stringify(line)),
+  );
+  const checked = checkHistory(recording, parseClaims(['guarantees.to=one']));
+  expect(tilesOfLog({ ...checked, skippedChecks: [] })[2]).toMatchObject({
+    status: 'weaker',
+    text: expect.stringContaining('only for one worker'),
   });
 });
 
