@@ -188,9 +188,9 @@ function violationLine({ graph, finding, path, isMissing }: Scope, index: number
 
 /** Returns the rows in order of time. If several candidates select one entry, the most important one decides its rank. */
 function rankedSteps(scope: Scope, candidates: readonly Candidate[]): readonly RankedStep[] {
-  const { graph, followed, focusIndex, shown } = scope;
+  const { graph, followed, focusIndex, endIndex, shown } = scope;
   const indices = candidates.flatMap(({ tier, lines }) => (tier === Tier.faultOrError ? lines : []));
-  const anchors = [focusIndex, ...[...shown].filter((index) => index > focusIndex)];
+  const anchors = [focusIndex, ...[...shown].filter((index) => index > focusIndex && index < endIndex)];
   const recoveries = indices.map(({ index }) => endOfFault(graph, index) ?? index);
   const distanceOf = ({ tier, lines }: Candidate) => {
     const times = [...anchors, ...(tier === Tier.faultOrError ? [] : recoveries)].map((index) => graph.timeOf(index));

@@ -30,7 +30,7 @@ export interface Scope extends Subject {
   readonly followed: readonly MessageId[];
   /** The entries that the paths show. */
   readonly shown: ReadonlySet<number>;
-  /** The last step of a missing message, or else the first step in which the two paths are apart. */
+  /** The last step of a missing message before the finding, or else the first step in which the two paths are apart. */
   readonly focusIndex: number;
   /** The first step of the paths. */
   readonly startIndex: number;
@@ -56,7 +56,8 @@ export function scopeOf(
   const own = paths.rows.flatMap(({ right }) => right ?? []);
   const hasStopped = isMissing && own.at(-1)?.kind !== 'report';
   const apart = paths.rows.find(({ left, right }) => right && left?.index !== right.index)?.right;
-  const focus = isMissing ? own.findLast(({ kind }) => kind !== 'report') : (apart ?? own.at(-1));
+  const lastStep = own.findLast(({ kind, index }) => kind !== 'report' && index < endIndex);
+  const focus = isMissing ? lastStep : (apart ?? own.at(-1));
   const isUnread = ({ hop }: PathStep) => hop !== undefined && hop.readIndex === undefined;
   const links = paths.rows.flatMap(({ left, right }) => {
     const isNear = !hasStopped || right === undefined || paths.columns === undefined || isUnread(right);

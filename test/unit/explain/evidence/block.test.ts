@@ -10,6 +10,7 @@ import {
   c2,
   c3,
   db,
+  delivers,
   first,
   losesWrite,
   message,
@@ -19,6 +20,7 @@ import {
   prints,
   restart,
   server,
+  start,
   text,
   uploaded,
   writes,
@@ -86,6 +88,14 @@ it('of many power losses, shows the one that took the message', () => {
   const later = [1, 2, 3].map(() => powerCycle(server));
   const steps = [uploaded('c1-2'), powerCycle(server), writes(text('c1-2')), losesWrite('c1-2'), ...later];
   expect(factsOf(blockOf(reportOf(steps, lost)))).toMatch(/^! server loses power.* c1-2/m);
+});
+
+it('shows the fault at which a message has stopped, also if the message arrives after the finding', () => {
+  const stopped = [passed('c1-1'), uploaded('c1-2')];
+  const before = [...stopped, ...[1, 2, 3].map(() => restart(server))];
+  const finding = { ...missed, event: [start, ...before].flat().length };
+  const { steps } = blockOf(reportOf([...before, first.answers(text('c1-2')), delivers(c2, 'c1-2')], finding));
+  expect(steps.find(({ mark }) => mark === 'fault')?.event).toBe([start, ...stopped].flat().length + 1);
 });
 
 it('names each changed setting with both values', () => {
