@@ -155,6 +155,21 @@ it('takes the salts of native password hashes from the seed', () => {
   expect(runAlone(folder, 'main.mjs').lines).toEqual(lines);
 });
 
+it('repeats a password check with the same result', () => {
+  const folder = temporaryFolder({
+    'main.mjs': `import classic from 'bcrypt';
+      import rust from '@node-rs/bcrypt';
+      const [ofB, ofC] = [classic.hashSync('b', 4), classic.hashSync('c', 4)];
+      for (const check of [classic.compare, classic.compareSync, rust.verify, rust.verifySync]) {
+        const results = [];
+        for (const pair of [['b', ofB], ['b', ofB], ['b', ofC], ['b', ofC], ['c', ofB]]) results.push(await check(...pair));
+        console.log(results.join());
+      }`,
+  });
+  symlinkSync(resolve('node_modules'), join(folder, 'node_modules'));
+  expect(runAlone(folder, 'main.mjs').lines).toEqual(Array(4).fill('true,true,false,false,false'));
+});
+
 it('lets a program end whose addon has queued native work', () => {
   // A full garbage collection queues the finalizers of the addon.
   const garbage = 'const kept = []; for (let i = 0; i < 100; i++) kept[i % 20] = new Array(100_000).fill(i);';

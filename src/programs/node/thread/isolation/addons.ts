@@ -16,6 +16,7 @@ import {
 } from '../system.ts';
 import { afterRealPromise, afterRealWork } from '../thread-pool.ts';
 import { seedSalts } from './addon-salts.ts';
+import { rememberPasswordChecks } from './password-checks.ts';
 
 const pureAddons = ['bcrypt', 'argon2', 'bufferutil', 'utf-8-validate', '@node-rs/crc32'];
 
@@ -39,6 +40,7 @@ export function installAddons(): void {
       for (const value of Object.values<NodeInternal>(exports)) if (value?.prototype) wrapMethods(value.prototype);
       wrapMethods(exports);
       seedSalts(withoutPlatform(name), exports);
+      rememberPasswordChecks(withoutPlatform(name), exports);
     },
   });
 }
