@@ -24,8 +24,8 @@ const nodeVersion = Number.parseInt(process.versions.node, 10);
 /**
  * Each simulated Node process is a thread that usually lives for less than a second, and spends most of it loading
  * modules. By default, V8 optimizes that code just before the thread ends, and keeps collecting a heap that only grows.
- * These flags save a sixth of the CPU time of runs that load Parse Server in Node 20, and a twelfth in Node 24. A small
- * program gains nothing, because any flag invalidates the code cache of Node's own modules.
+ * In Node 20, these flags save about a tenth of the CPU time of a search of Parse Server. A search of a small program is
+ * no slower, although any flag invalidates the code cache of Node's own modules.
  */
 const programFlags = [
   // In MB. V8 lowers the second size to half of the thread's limit, so `memory` still holds.
