@@ -84,6 +84,12 @@ describeLinux('init in a Python project', ['redis-server', 'python3'], () => {
   });
 });
 
+it('names the short run before the search', async () => {
+  expect((await tuttiIn(temporaryFolder({ 'server.mjs': '' }), ['init', '--app', 'server.mjs'])).out).toMatch(
+    /npx tutti run\s+npx tutti explore/,
+  );
+});
+
 it('a new folder in a project gets the example of a protocol', async () => {
   const folder = temporaryFolder(project);
   await tuttiIn(folder, ['init', 'my-room']);
