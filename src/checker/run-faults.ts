@@ -12,6 +12,8 @@ import type { RunFacts } from './run-facts.ts';
  */
 export type PacketFault = 'drop' | 'duplicate' | 'retransmission' | 'broken-connection';
 
+type NamedFault = FaultPlace & { readonly name: string };
+
 /** After an instantaneous fault, identical faults are not recorded for this long. */
 const instantFaultUs = 100_000;
 
@@ -21,8 +23,8 @@ export class RunFaults implements Property {
   readonly #lastServer: NodeId;
   readonly #facts: RunFacts;
   readonly #add: (fact: HistoryFact) => void;
-  readonly #paused = new Map<NodeId, FaultPlace>();
-  readonly #disconnected = new Map<NodeId, FaultPlace>();
+  readonly #paused = new Map<NodeId, NamedFault>();
+  readonly #disconnected = new Map<NodeId, NamedFault>();
   /** The nodes with the role `server` that are down permanently. */
   readonly #lostServers = new Set<NodeId>();
   readonly #outages = new Map<LinkOutage, readonly FaultPlace[]>();
@@ -107,10 +109,10 @@ export class RunFaults implements Property {
 
   /** A normal disconnect affects only one virtual user. A silent loss of the network affects the whole machine. */
   requested(node: NodeId, operation: Operation): void {
-    if (operation.kind === 'connect') this.#end(this.#disconnected, node, 'disconnect');
+    if (operation.kind === 'connect') this.#end(this.#disconnected, node);
     if (operation.kind !== 'disconnect') return;
     const place = operation.isSilent ? this.#placeOf(node) : { scope: this.#scopeOf(node), node };
-    this.#begin(this.#disconnected, node, 'disconnect', place);
+    this.#begin(this.#disconnected, node, { ...place, name: operation.isVoluntary ? 'leave' : 'disconnect' });
   }
 
   booted(node: NodeId, incarnation: number): void {
@@ -118,9 +120,9 @@ export class RunFaults implements Property {
   }
 
   crashed(node: NodeId, isExit?: boolean): void {
-    this.#end(this.#paused, node, 'pause');
-    this.#end(this.#disconnected, node, 'disconnect');
-    for (const user of this.#facts.otherUsers?.get(node) ?? []) this.#end(this.#disconnected, user, 'disconnect');
+    this.#end(this.#paused, node);
+    this.#end(this.#disconnected, node);
+    for (const user of this.#facts.otherUsers?.get(node) ?? []) this.#end(this.#disconnected, user);
     this.#add({ type: 'fault', ...this.#placeOfCrash(node), name: isExit ? 'exit' : 'crash' });
   }
 
@@ -137,11 +139,11 @@ export class RunFaults implements Property {
   }
 
   paused(node: NodeId): void {
-    this.#begin(this.#paused, node, 'pause', this.#placeOf(node));
+    this.#begin(this.#paused, node, { ...this.#placeOf(node), name: 'pause' });
   }
 
   unpaused(node: NodeId): void {
-    this.#end(this.#paused, node, 'pause');
+    this.#end(this.#paused, node);
   }
 
   degraded(node: NodeId, name?: string): void {
@@ -202,16 +204,16 @@ export class RunFaults implements Property {
     this.#add({ type: 'recovered', ...place });
   }
 
-  #begin(active: Map<NodeId, FaultPlace>, node: NodeId, name: string, place: FaultPlace): void {
+  #begin(active: Map<NodeId, NamedFault>, node: NodeId, fault: NamedFault): void {
     if (active.has(node)) return;
-    active.set(node, place);
-    this.#add({ type: 'fault', ...place, name });
+    active.set(node, fault);
+    this.#add({ type: 'fault', ...fault });
   }
 
-  #end(active: Map<NodeId, FaultPlace>, node: NodeId, name: string): void {
-    const place = active.get(node);
+  #end(active: Map<NodeId, NamedFault>, node: NodeId): void {
+    const fault = active.get(node);
     active.delete(node);
-    if (place !== undefined) this.#add({ type: 'recovered', ...place, name });
+    if (fault !== undefined) this.#add({ type: 'recovered', ...fault });
   }
 
   /** Returns the location of a fault that hits the node's whole machine. */

@@ -50,8 +50,11 @@ export interface FaultPeriod {
   readonly endUs: number | null;
 }
 
-/** Random faults of single packets are too many to draw, and the wait for a failure detector is part of its crash. */
-const undrawnFaults = new Set(['drop', 'duplicate', 'retransmission', 'undetected-crash']);
+/**
+ * Random faults of single packets are too many to draw, and the wait for a failure detector is part of its crash. A
+ * user's leave excuses a delay, but tutti has injected nothing.
+ */
+const undrawnFaults = new Set(['drop', 'duplicate', 'retransmission', 'undetected-crash', 'leave']);
 
 type Span = Pick<Interval, 'startUs' | 'endUs'>;
 

@@ -3,6 +3,7 @@ import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
 import { prepareScenario } from '../../../../src/api/inputs.ts';
+import type { Operation } from '../../../../src/contract/index.ts';
 import { chartOf } from '../../../../src/report/pictures/chart.ts';
 import { overviewOf } from '../../../../src/report/pictures/overview.ts';
 import { tilesOfLog } from '../../../../src/report/tiles.ts';
@@ -45,6 +46,21 @@ describe('the chart', () => {
     ['{ at: 300ms, disconnect: c1, for: 500ms }, { at: 600ms, slow: c1, for: 1s }', [800_000, 1_600_000]],
   ])('gives overlapping faults of one node their own ends: %s', (faults, endsUs) => {
     expect(overviewWith(`faults=[${faults}]`).chart?.faults.map(({ endUs }) => endUs)).toEqual(endsUs);
+  });
+
+  it("has no band for a user's leave, which is no fault", () => {
+    const prepared = prepareScenario(join(temporaryFolder({ 'chat.yaml': scenario }), 'chat.yaml'), {
+      set: ['faults=[]'],
+    });
+    const bandsOf = (operation: Operation) => {
+      const operations = [
+        { isRecorded: true, atUs: 300_000, node: 'c1', operation },
+        { isRecorded: true, atUs: 800_000, node: 'c1', operation: { kind: 'connect' } },
+      ] as const;
+      return run({ system: prepared, case: { ...caseOfSeed(prepared, '1'), operations } }).series.faults;
+    };
+    expect(bandsOf({ kind: 'disconnect' })).toMatchObject([{ name: 'disconnect', endUs: 800_000 }]);
+    expect(bandsOf({ kind: 'disconnect', isVoluntary: true })).toEqual([]);
   });
 
   it('names the faults, the deadline, and the load of each tier in its unit', () => {
