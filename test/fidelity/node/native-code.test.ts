@@ -20,8 +20,8 @@ it.for([
   ['ffi', `m.dlopen('/x.so')`],
   ['worker_threads', `new m.Worker.prototype.constructor('', { eval: true })`],
   ['process', `m._linkedBinding('x')`],
-  ['process', `m.binding('signal_wrap').Signal()`],
-  ['process', `({ ...m.binding('signal_wrap'), ...m.binding('signal_wrap').__proto__ }).Signal()`],
+  ['process', `m.binding('tty_wrap').TTY()`],
+  ['process', `({ ...m.binding('tty_wrap'), ...m.binding('tty_wrap').__proto__ }).TTY()`],
 ])('refuses native code through %s: %s', ([module, call], { skip }) => {
   skip(!isBuiltin(`node:${module}`));
   expect(violationsOf(`const m = require('node:${module}');\n${call};`)).toEqual([
