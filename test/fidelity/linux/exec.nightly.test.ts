@@ -69,7 +69,9 @@ describeLinux('replay --exec', [], () => {
   });
 
   it('says so if the run differs from the recorded one before the stop point', async () => {
-    const { folder, recordFailure } = database({ faults: [] }, 'sleep 1; echo one; sleep 1; exit 1');
+    // The program must be ready and outlive its start. An error in the setup would record no failure.
+    const changes = { programs: { db: { ...keys.programs.db, ready: 'true' } }, faults: [] };
+    const { folder, recordFailure } = database(changes, 'sleep 1; echo one; sleep 5; exit 1');
     const replay = await recordFailure();
     expect((await replay('--exec', 'db', 'true')).err).toMatch(/^--exec: db is down .* to the end of the run/);
     writeFileSync(join(folder, 'main.sh'), 'sleep 1; echo two; sleep 1000');
