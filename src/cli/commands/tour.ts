@@ -68,7 +68,7 @@ topology: { rooms: [general] }
 chaos: [disconnects, crashes, power-loss]
 `;
 
-/** The tests that the tour selects from the test plan. The initial profiling run executes four more tests. */
+/** The tests that the tour selects from the test plan. The initial profiling run adds its own. */
 const tests = ['loses-power-when-idle/server'];
 
 const largeRoom: ScenarioData = {

@@ -16,7 +16,7 @@ it('`npm start` shows the counts of a plan, a lost message, its replay, a fix th
   expect(out).toMatch(/atomic broadcast.*✗ newsfeed failed.*✓ channel-servers passed.*✓ raft-chat passed/s);
   expect(out).toMatch(/✓ large-room passed: 100,000 deliveries/);
   expect(out).toMatch(/^1\) A message is lost .*\(persisted\)$/m);
-  expect(out).toMatch(/✗ chat failed: \d findings?, in 2 of .*✗ chat failed: reproduced/s);
+  expect(out).toMatch(/✗ chat failed: 1 finding, in 1 of .*✗ chat failed: reproduced/s);
   expect(readFileSync(/in a browser: (.*)/.exec(out)![1]!, 'utf8')).toContain('lost after a power loss');
 
   const block = firstBlockIn(out);

@@ -57,7 +57,7 @@ describe('the chart', () => {
         { isRecorded: true, atUs: 300_000, node: 'c1', operation },
         { isRecorded: true, atUs: 800_000, node: 'c1', operation: { kind: 'connect' } },
       ] as const;
-      return run({ system: prepared, case: { ...caseOfSeed(prepared, '1'), operations } }).series.faults;
+      return run({ system: prepared, case: { ...caseOfSeed(prepared, '1'), operations } }).series?.faults;
     };
     expect(bandsOf({ kind: 'disconnect' })).toMatchObject([{ name: 'disconnect', endUs: 800_000 }]);
     expect(bandsOf({ kind: 'disconnect', isVoluntary: true })).toEqual([]);
