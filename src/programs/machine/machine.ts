@@ -400,7 +400,7 @@ export class ProgramMachine implements Machine<Packet> {
     const refusal = diagnostics.refusalBehind(exit, host.nowUs());
     if (refusal !== undefined) {
       const error = exit.error && this.#withRealPaths(exit.error);
-      recordContractViolation('banned', `ends because it ${refusal.description}`, error);
+      recordContractViolation('banned', `ends after this error: it ${refusal.description}`, error);
       return;
     }
     if (mayExit) {

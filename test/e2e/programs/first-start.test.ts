@@ -165,7 +165,7 @@ describe('an error in the setup', () => {
     ],
   ])('is the end of a program over a refusal %s', async (_when, main) => {
     const err = await errorOf(projectOf(main, { restart: '1s' }));
-    expect(err).toContain('server ends because it may not load the native addon of fast');
+    expect(err).toContain('server ends after this error: it may not load the native addon of fast');
   });
 });
 

@@ -38,7 +38,7 @@ describe('a program that', () => {
     [
       'loads an addon',
       `process.dlopen({ exports: {} }, '/x/y.node');`,
-      /^1: server ends because it may not load the native addon of \/x\/y.node;/,
+      /^1: server ends after this error: it may not load the native addon of \/x\/y.node;/,
     ],
     ['throws while it loads', `const a = 1;\nthrow new Error('no settings');`, /^2: server throws Error: no settings$/],
     ['has a syntax error', `const a = 1;\nconst b = = 2;`, /^2: server throws SyntaxError: Unexpected token '='$/],
