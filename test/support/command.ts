@@ -40,15 +40,17 @@ export async function tutti(
   return startTutti(folder, words, options).ended;
 }
 
-/** `out` and `err` return the output so far. */
+/** The command runs with `stoppedDeadlines`. `out` and `err` return the output so far. */
 export function startTutti(
   folder: string,
   words: readonly string[],
   { environment, interruptAt, signal = 'SIGINT', maxFileBlocks }: CommandOptions = {},
 ) {
   expect(existsSync(command), 'these tests run the build: npm run build').toBe(true);
-  const env = { PATH: process.env.PATH ?? '', HOME: process.env.HOME ?? '', NO_COLOR: '1', ...environment };
-  if (words[0] === 'init') Object.assign(env, fixedToday);
+  const clock = words[0] === 'init' ? fixedToday : stoppedDeadlines;
+  const NODE_OPTIONS = `${clock.NODE_OPTIONS} ${environment?.NODE_OPTIONS ?? ''}`;
+  const { PATH = '', HOME = '' } = process.env;
+  const env = { PATH, HOME, NO_COLOR: '1', ...environment, NODE_OPTIONS };
   const all = [process.execPath, command, ...words];
   const limited = ['sh', '-c', `ulimit -f ${maxFileBlocks} && exec "$@"`, 'sh', ...all];
   const [program = '', ...given] = maxFileBlocks === undefined ? all : limited;

@@ -7,7 +7,7 @@ import { pathToFileURL } from 'node:url';
 import { type Browser, chromium } from 'playwright-core';
 import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vitest';
 import { protocolTemplate } from '../../../src/cli/commands/init.ts';
-import { stoppedDeadlines, tutti } from '../../support/command.ts';
+import { tutti } from '../../support/command.ts';
 import { chromiumPath } from '../../support/executables.ts';
 import { folderWith, hold } from '../../support/racing-server.ts';
 import { tuttiIn } from '../../support/scenario-folder.ts';
@@ -21,7 +21,7 @@ let replayed = '';
 
 beforeAll(async () => {
   const search = ['explore', ...failing, '--seeds', '1', '--workers', '0', '--reporter', 'html'];
-  await tutti(folder, search, { environment: stoppedDeadlines });
+  await tutti(folder, search);
   failureFile = `failures/${readdirSync(join(folder, 'failures')).find((name) => name.endsWith('.json'))}`;
   replayed = (await tutti(folder, ['replay', failureFile, '--html', 'run.html', '--svg', 'run.svg'])).out;
 });
