@@ -9,6 +9,7 @@ import {
   type CST,
   type Document,
   isAlias,
+  isCollection,
   isMap,
   isNode,
   isScalar,
@@ -181,7 +182,7 @@ export function readSource(text: string, file: string): SourceDocument | readonl
   }
   const tokens = tokensOf(content);
   if (tokens === undefined) return [errorAt(start, `more than ${maxDepth} lists or mappings are nested`)];
-  // `uniqueKeys` is off because the library's check takes quadratic time. `duplicateKeys` finds duplicates instead.
+  // `uniqueKeys` is off because the library's check takes quadratic time. `keyErrors` finds duplicates instead.
   const options = { prettyErrors: false, logLevel: 'error', resolveKnownTags: false, uniqueKeys: false } as const;
   const [document, another] = new Composer(options).compose(tokens, true, content.length);
   if (document === undefined) throw new Error(`${file}: the parser gives no document`);
@@ -193,7 +194,7 @@ export function readSource(text: string, file: string): SourceDocument | readonl
     problems.push(
       errorAt(source.locationAt(another.range[0]), 'a second document begins here', 'a file holds one scenario'),
     );
-  problems.push(...duplicateKeys(source));
+  problems.push(...keyErrors(source));
   if (problems.length > 0) return firstOfEachLine(problems);
   if (document.contents === null || (isScalar(document.contents) && document.contents.value === null)) {
     return [errorAt(start, 'the file is empty', 'a scenario needs either programs or a protocol')];
@@ -223,12 +224,16 @@ function firstOfEachLine(errors: readonly ScenarioError[]): readonly ScenarioErr
   return errors.filter(({ line }) => !lines.has(line) && lines.add(line));
 }
 
-function duplicateKeys(source: SourceDocument): readonly ScenarioError[] {
+function keyErrors(source: SourceDocument): readonly ScenarioError[] {
   const errors: ScenarioError[] = [];
   visit(source.document, {
     Map(_, { items }) {
       const keys = new Set<string>();
       for (const pair of items) {
+        if (isCollection(pair.key)) {
+          const message = `expected a name as the key, found ${isMap(pair.key) ? 'a mapping' : 'a list'}`;
+          errors.push(errorAt(source.locationAt(pair.key.range?.[0] ?? 0), message));
+        }
         if (!isScalar(pair.key)) continue;
         const key = keyText(pair);
         if (keys.has(key)) {

@@ -72,6 +72,8 @@ describe('what is no scenario at all', () => {
       'x.yaml:2:1: a { or [ above is not closed before this line\n  close it, or indent what it holds',
     ],
     ['a: 1\na: 2\n', 'x.yaml:2:1: the key "a" appears twice\n  a mapping has each key once'],
+    ['a:\n  ? { b: 1 }\n', 'x.yaml:2:5: expected a name as the key, found a mapping'],
+    ['[a, b]: 1\n', 'x.yaml:1:1: expected a name as the key, found a list'],
     [
       'text: hello: world\n',
       'x.yaml:1:7: a second ": " in what should be one value\n  quote text that contains ": " or begins with a symbol: "hello: world"; entries of {…} need a comma between',
