@@ -9,11 +9,11 @@ export {
   judgeRecordedRun,
   judgeTrial,
 } from './fix.ts';
+export { judgeLog } from './log.ts';
 export { answerOfReplay, type ReplayAnswer } from './replay.ts';
 export {
   isCutShort,
   isHalted,
-  judgeLog,
   judgeRun,
   type ReachedLimit,
 } from './run.ts';
