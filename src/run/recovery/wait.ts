@@ -13,6 +13,7 @@ import { crashPartlyCutOff } from './heal-quorum.ts';
 import type { LoopWatch } from './loops.ts';
 import type { Probes } from './probes.ts';
 import { ProgressWatch } from './progress.ts';
+import { QueueTurnovers } from './queue-turnovers.ts';
 
 export interface WaitContext extends RecoveryContext {
   readonly diagnosis: Diagnosis;
@@ -43,6 +44,8 @@ export class Wait {
   #progressUs = 0;
   /** The time of the last poll at which no node of a protocol had work in its queue. */
   #idleUs = 0;
+  /** Defined once busy nodes have shown no progress for `heal.within`. */
+  #turnovers: QueueTurnovers | undefined;
   /** The time of the last poll that saw a fault, and the total number of faults at that time. */
   #lastFault = { atUs: 0, count: 0 };
   /** The messages that have been pending throughout a wait that timed out, and still were when this recovery began. */
@@ -108,7 +111,7 @@ export class Wait {
     const { id, name } = simulator.participants.reduce((most, node) =>
       backlogOf(node) > backlogOf(most) ? node : most,
     );
-    const silence = `no pending message or answer arrived for ${formatDuration(heal.withinUs)} (heal.within)`;
+    const silence = `no pending message or answer arrived within ${formatDuration(heal.withinUs)} (heal.within)`;
     return {
       cause: 'overloaded',
       nodes: [id],
@@ -126,7 +129,7 @@ export class Wait {
     const startUs = simulator.nowUs;
     this.onProgress();
     while (!isDone()) {
-      if (this.#hasTimedOut) {
+      if (this.#hasTimedOut()) {
         for (const id of this.#stalledIds) this.#overdueIds.add(id);
         return false;
       }
@@ -173,12 +176,19 @@ export class Wait {
     if (!nemesis.isFrozen) this.#pollFaults();
   }
 
-  get #hasTimedOut(): boolean {
+  #hasTimedOut(): boolean {
     const { simulator, heal } = this.#context;
     const excessUs = this.faultFreeUs - heal.withinUs;
     // A short queue may hold the message, or only a heartbeat. Its end will show which.
     const hasShortQueue = simulator.isAnyNodeBusy && simulator.nowUs - this.#idleUs < heal.withinUs;
-    if (excessUs < 0 || hasShortQueue) return false;
+    if (excessUs < 0 || hasShortQueue) {
+      this.#turnovers = undefined;
+      return false;
+    }
+    if (simulator.isAnyNodeBusy) {
+      this.#turnovers ??= new QueueTurnovers(simulator);
+      if (this.#turnovers.mayStillDrain()) return false;
+    }
     return !this.awaitsProbes || excessUs >= heal.withinUs * lastRoundShare;
   }
 

@@ -47,6 +47,8 @@ interface PacerParts {
 }
 
 export class Pacer {
+  /** The number of incoming packets and other events that the process has handled. */
+  handledCount = 0;
   /** The packets that the process has sent, and that have not left yet. */
   readonly #outbox = new Queue<OutgoingPacket>();
   readonly #parts: PacerParts;
@@ -92,7 +94,10 @@ export class Pacer {
   readonly #completeTask = (): void => {
     const { work, handle, depart } = this.#parts;
     if (!work.isStopped && this.#state === 'sending') depart(this.#outbox);
-    else if (!work.isStopped && this.#state === 'receiving') work.takeFirst(handle);
+    else if (!work.isStopped && this.#state === 'receiving') {
+      this.handledCount++;
+      work.takeFirst(handle);
+    }
     if (this.#state === 'ended') return;
     this.#state = 'idle';
     this.advance();
