@@ -135,11 +135,9 @@ class OneLog implements Property {
     const messageId = messageIdOf(bytes);
     const known = log.messageAt(position);
     if (known === messageId || cluster.mayHaveForgotten) return;
-    // Without `applied` events, the first delivery defines a message's position. Other clients must agree with that
-    // position only if the system claims a uniform total order.
-    const hasOtherPosition = log.positionOf(messageId) !== undefined && guarantees.delivery !== 'at-least-once';
-    const isDecided = known !== undefined || hasOtherPosition;
-    const isBinding = isDecided && guarantees.order.includes('total') && guarantees.uniform;
+    // Without `applied` events, the first delivery at a position defines its message, which may be a duplicate. Other
+    // clients must agree with it only if the system claims a uniform total order.
+    const isBinding = known !== undefined && guarantees.order.includes('total') && guarantees.uniform;
     if (!this.#reportsApplied && !isBinding) return;
     const got = `${nameOf(node)} got ${messageId} as ${formatPosition(log, position)}`;
     const description = `${got}, but the log has ${known ?? 'nothing'} there`;
