@@ -7,7 +7,14 @@ import type { Case } from '../scenario/index.ts';
 import type { ExploredScenario, ExplorePlan } from '../search/explore.ts';
 import { variationCount } from '../search/failures/variations.ts';
 import type { PlannedRun } from '../search/job.ts';
-import { caseOfSeed, chaosOf, type ProfilingHooks, planOf, testsMeant } from '../search/load/generated.ts';
+import {
+  caseOfSeed,
+  chaosOf,
+  flawedProfilingRuns,
+  type ProfilingHooks,
+  planOf,
+  testsMeant,
+} from '../search/load/generated.ts';
 import { asScenarioError, type PreparedScenario } from '../search/load/prepare.ts';
 import { type Plan as ChaosPlan, randomStage } from '../search/plan/index.ts';
 import { randomSearchOf } from '../search/random-search.ts';
@@ -31,8 +38,20 @@ export interface RunPlan extends ExplorePlan {
 }
 
 /** @throws InputError for a wrong seed. */
-export function planRuns({ regressions, scenarios: given }: ExplorePlan, options: RunSelection): RunPlan {
-  const scenarios = given.map(({ input, prepared }) => ({ input, prepared, runs: runsOf(prepared, options) }));
+export function planRuns(plan: ExplorePlan, options: RunSelection): RunPlan {
+  return planWith(plan, (prepared) => withProfilingRuns(prepared, runsOf(prepared, options)));
+}
+
+/** A plan that needs no profiling run, for the reports of an interrupted command. */
+export function planOwnRuns(plan: ExplorePlan): RunPlan {
+  return planWith(plan, (prepared) => runsOf(prepared, {}));
+}
+
+function planWith(
+  { regressions, scenarios: given }: ExplorePlan,
+  runsFor: (prepared: PreparedScenario) => readonly PlannedRun[],
+): RunPlan {
+  const scenarios = given.map(({ input, prepared }) => ({ input, prepared, runs: runsFor(prepared) }));
   const ofScenarios = scenarios.reduce((total, { runs }) => total + runs.length, 0);
   return { regressions, scenarios, runCount: ofScenarios + regressions.length * (1 + variationCount) };
 }
@@ -53,6 +72,14 @@ function runsOf(prepared: PreparedScenario, { seed: start, seeds: count, test }:
     const plan = measurePlan(prepared, '--test');
     return testsMeant(test, plan).map((name) => ({ seed, planned: [name], case: plan.caseOf([name], seed) }));
   });
+}
+
+/** The tests and random runs of programs depend on profiling runs. Those with a finding run again, to be reported. */
+function withProfilingRuns(prepared: PreparedScenario, runs: readonly PlannedRun[]): readonly PlannedRun[] {
+  const { programs, chaos } = prepared.scenario;
+  const isShortRun = runs.some(({ planned }) => planned?.includes(shortRunName));
+  if (programs === undefined || chaos === undefined || isShortRun) return runs;
+  return [...withInputErrors(prepared, () => flawedProfilingRuns(prepared)), ...runs];
 }
 
 /** Whether the scenario has programs, and does not say what happens in a run. */

@@ -12,6 +12,7 @@ export {
 export { judgeLog } from './log.ts';
 export { answerOfReplay, type ReplayAnswer } from './replay.ts';
 export {
+  doubtsOf,
   isCutShort,
   isHalted,
   judgeRun,

@@ -14,7 +14,7 @@ import { watchInterruptsDuringRuns } from '../interruptible-runs.ts';
 import { defineCommand, type OptionValues, optionGroup, runAndExploreOptions, scenariosArgument } from '../options.ts';
 import { inputFilesOf, requireDistinctFiles } from '../pictures.ts';
 import { type Environment, reporterOption, reportFiles, writeReports } from '../reporters.ts';
-import { planRuns, type ScenarioRuns } from '../run-plan.ts';
+import { planOwnRuns, planRuns, type ScenarioRuns } from '../run-plan.ts';
 import { writeScreensOfFailures } from '../screens.ts';
 import { SearchOutput } from '../search.ts';
 import type { Terminal } from '../terminal.ts';
@@ -86,8 +86,8 @@ async function runAndReport(
 ): Promise<ExitCode> {
   const { output, terminal, reporters, json } = searchOutput;
   const { deadline, withInterrupts } = interrupts;
-  // `--test` needs a profiling run. If that run is interrupted, the reports still have to name the scenarios.
-  const plan = withInterrupts(() => planRuns(given, options)) ?? planRuns(given, {});
+  // `chaos` needs a profiling run. If that run is interrupted, the reports still have to name the scenarios.
+  const plan = withInterrupts(() => planRuns(given, options)) ?? planOwnRuns(given);
   const reports = [...reporters].flatMap((reporter) => reportFiles()[reporter] ?? []);
   requireDistinctFiles(
     reports.map((name) => ['reporter', output.pathOf(name)]),

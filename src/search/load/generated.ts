@@ -1,7 +1,8 @@
 /** Connects `chaos` to a loaded system: profiles the system, builds the test plan, and draws the case of a seed. */
 
+import { doubtsOf } from '../../judge/index.ts';
 import { type RunDetails, type RunOptions, runUnjudged, type System } from '../../run/index.ts';
-import { runWithDetails } from '../../run/run.ts';
+import { type FinishedRun, runWithDetails } from '../../run/run.ts';
 import { errorAt, InputError, type ScenarioError } from '../../scenario/errors.ts';
 import { type Case, caseOf, type ParsedScenario, type Scenario } from '../../scenario/index.ts';
 import { didYouMean } from '../../scenario/values/wording.ts';
@@ -39,7 +40,18 @@ export function caseOfSeed(prepared: Source, seed: string, hooks: ProfilingHooks
   return chaosOf(prepared, hooks.onProgress).randomRun(seed, scenario.programs && profileOf(prepared, hooks));
 }
 
-const profiles = new WeakMap<Scenario, Profile>();
+interface ProfilingRun {
+  readonly seed: string;
+  readonly planned: readonly string[];
+  readonly case: Case;
+}
+
+interface Profiling {
+  readonly profile: Profile;
+  readonly flawedRuns: readonly ProfilingRun[];
+}
+
+const profiles = new WeakMap<Scenario, Profiling>();
 
 /** Whether this thread has started the programs, to measure their profile. */
 export function hasProfile({ scenario }: Source): boolean {
@@ -52,43 +64,63 @@ export function hasProfile({ scenario }: Source): boolean {
  *
  * @throws SetupError if the scenario does not fit its system.
  */
-export function profileOf(prepared: Source, { onProgress, onMilestone }: ProfilingHooks = {}): Profile {
+export function profileOf(prepared: Source, hooks?: ProfilingHooks): Profile {
+  return profilingOf(prepared, hooks).profile;
+}
+
+/** The profiling runs that had a finding or a doubt. Every run counts, so a verdict must include them. */
+export function flawedProfilingRuns(prepared: Source): readonly ProfilingRun[] {
+  return profilingOf(prepared).flawedRuns;
+}
+
+function profilingOf(prepared: Source, { onProgress, onMilestone }: ProfilingHooks = {}): Profiling {
   const known = profiles.get(prepared.scenario);
   if (known !== undefined) return known;
   const chaos = chaosOf(prepared);
+  const { seed } = prepared.scenario;
+  const flawedRuns: ProfilingRun[] = [];
   const optionsOf = (plan: Plan, group: readonly string[] = []) => ({
     system: prepared,
-    case: plan.caseOf(group, prepared.scenario.seed),
+    case: plan.caseOf(group, seed),
     onProgress: whileProfiling(onProgress),
   });
+  const judgedRun = (options: RunOptions): FinishedRun => {
+    const run = runWithDetails(options, { keepsTrace: true });
+    const planned = options.case.tests.map(({ name }) => name);
+    if (run.result.findings.length + doubtsOf(run.result).length > 0)
+      flawedRuns.push({ seed, planned, case: options.case });
+    return run;
+  };
   const measure = (plan: Plan, isFirstStart: boolean) => {
     const options = optionsOf(plan, plan.profilingGroups[0]);
-    return completeProfile(tracedRun({ ...options, isFirstStart, onMilestone }), options);
+    const first = judgedRun({ ...options, isFirstStart, onMilestone });
+    return completeProfile(first.details, options, (further) => judgedRun(further).details);
   };
   const guessed = measure(chaos.firstPlan(), true);
   const measured = chaos.hasGuessedWrong(guessed) ? measure(chaos.firstPlan(guessed), false) : guessed;
   const ofFirstJob = chaos.plan(measured, []);
   let profile = measured;
   for (const names of ofFirstJob.profilingGroups.slice(1)) {
-    const { result, details } = runWithDetails(optionsOf(ofFirstJob, names), { keepsTrace: true });
+    const { result, details } = judgedRun(optionsOf(ofFirstJob, names));
     const own = measureProfile(details, []);
     profile = withTrial(profile, names, { result, profile: own });
   }
-  profiles.set(prepared.scenario, profile);
-  return profile;
+  const profiling = { profile, flawedRuns };
+  profiles.set(prepared.scenario, profiling);
+  return profiling;
 }
 
 /**
  * Measures the system profile even if a finding has ended the test plan's first run early. The finding may be a known
- * bug, which must not reduce the test plan. So the tests that did not start are measured in additional runs. Those runs
- * get no verdict, because the search runs the same tests again.
+ * bug, which must not reduce the test plan. So the tests that did not start are measured in additional runs. By
+ * default those runs get no verdict, because the search runs the same tests again.
  */
-export function completeProfile(first: RunDetails, options: RunOptions): Profile {
+export function completeProfile(first: RunDetails, options: RunOptions, execute = tracedRun): Profile {
   const hasWorked = first.deliveries > 0;
   const further: RunDetails[] = [];
   let rest = options.case.tests.slice(first.tests.length);
   while (hasWorked && rest.length > 0) {
-    const run = tracedRun({ ...options, case: { ...options.case, tests: rest, finalReads: { crash: false } } });
+    const run = execute({ ...options, case: { ...options.case, tests: rest, finalReads: { crash: false } } });
     further.push(run);
     rest = rest.slice(Math.max(1, run.tests.length));
   }
