@@ -47,6 +47,8 @@ type Events = Observations & EnvironmentEvents;
 const adviceOnFailedSend =
   'if the service may refuse a message, let the client throw `Rejected`, or set `retry` to send the message again';
 
+const adviceOnLateRefusal = 'a service may refuse a load or a size, but must do so within a second';
+
 /** Without uniform agreement, a peer that crashes may lose a message that it has delivered. */
 function mustStoreFirst({ guarantees, nodes, mayAllRestart = false }: RunFacts): boolean {
   const isAgreementWeak = !guarantees.uniform && nodes.some((node) => node?.isPeer);
@@ -168,7 +170,7 @@ export class Checker implements Events {
         ofMessages().map((violation) => this.#withAdvice(this.#withTimestamp(violation))),
         (failure) => !this.#isOfBystander(failure),
       )
-      .map((violation) => (this.#isAboutProbes(violation) ? { ...violation, isAboutProbes: true } : violation));
+      .map((violation) => this.#withProbeMark(violation));
     const violated = { ...counts.violated };
     for (const { kind, affectedMessageIds } of violations.filter(({ causedBy }) => causedBy === undefined)) {
       if (kind === undefined || affectedMessageIds === undefined) continue;
@@ -282,6 +284,7 @@ export class Checker implements Events {
 
   readonly broadcast = this.#forward('broadcast');
   readonly outcome = this.#forward('outcome');
+  readonly refused = this.#forward('refused');
   readonly listed = this.#forward('listed');
   readonly resumed = this.#forward('resumed');
   readonly truncated = this.#forward('truncated');
@@ -333,18 +336,23 @@ export class Checker implements Events {
 
   /** Only the client of a program has `Rejected` and `retry`. */
   #withAdvice(violation: Violation): Violation {
-    const { kind, nodes, notes = [] } = violation;
+    const { kind, nodes, messageId = '', notes = [] } = violation;
     if (kind !== 'send-failed' || this.#programs[itemAt(nodes, 0)] === undefined) return violation;
-    return { ...violation, notes: [...notes, adviceOnFailedSend] };
+    const advice = this.messages.messages.get(messageId)?.mayBeRefused ? adviceOnLateRefusal : adviceOnFailedSend;
+    return { ...violation, notes: [...notes, advice] };
   }
 
   #deadlineNote({ notes = [] }: ViolationDetails): Pick<ViolationDetails, 'notes'> {
     return this.#expiredDeadline === undefined ? {} : { notes: [...notes, this.#expiredDeadline] };
   }
 
-  #isAboutProbes({ messageId, related = messageId }: Violation): boolean {
+  /** A probe has a name like any other message, so a finding must say that the workload has not sent it. */
+  #withProbeMark(violation: Violation): Violation {
+    const { messageId, related = messageId, notes = [] } = violation;
     const isProbe = (id: MessageId | undefined) => id !== undefined && this.messages.messages.get(id)?.isProbe === true;
-    return isProbe(messageId) && isProbe(related);
+    if (!isProbe(messageId)) return violation;
+    const note = `${messageId} is a probe, which tutti has sent to test that the room works`;
+    return { ...violation, notes: [note, ...notes], ...(isProbe(related) && { isAboutProbes: true }) };
   }
 
   /**

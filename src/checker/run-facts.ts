@@ -10,8 +10,6 @@ export interface RunFacts
   readonly mayAllRestart?: boolean;
   /** Maps a client node to the additional virtual users in its process. They share its traffic and machine faults. */
   readonly otherUsers?: ReadonlyMap<NodeId, readonly NodeId[]>;
-  /** The largest message body that the system must handle. It need not respond to a larger message. */
-  readonly maxGuaranteedBytes?: number | undefined;
   readonly hasConsecutivePositions: boolean;
   /** Nobody joins or leaves, so the checks of those requests have nothing to miss. */
   readonly hasFixedMembers?: boolean | undefined;
@@ -21,4 +19,6 @@ export interface RunFacts
   readonly hasCapacities?: boolean;
   /** The last time at which a protocol's node had been at its capacity for longer than a deadline; -1 if none ever was. */
   readonly lastOverloadUs?: (() => number) | undefined;
+  /** Whether any node has been at its capacity for a second without a break, at some time from `fromUs` on. */
+  readonly wasAtCapacitySince?: ((fromUs: number) => boolean) | undefined;
 }

@@ -9,6 +9,7 @@ import type {
   Message,
   MessageId,
   NodeId,
+  NodeInfo,
   Operation,
   Outcome,
   Property,
@@ -20,10 +21,11 @@ import type { RoomLog } from './cluster/room-log.ts';
 import { EventTimes } from './event-times.ts';
 import type { StoredFirst } from './invariants/stored-first.ts';
 import type { HistoryEvent, HistoryFact, MessageCopy } from './messages/events.ts';
+import type { Fault } from './messages/fault-log.ts';
 import type { Pending } from './messages/findings.ts';
 import { MessageChecker } from './messages/message-checker.ts';
 import type { Read, ReadGaps } from './messages/reads.ts';
-import type { MessageCheckerOptions } from './messages/records.ts';
+import { type MessageCheckerOptions, type MessageRecord, never } from './messages/records.ts';
 import type { RunFacts } from './run-facts.ts';
 import { SentBytes } from './sent-bytes.ts';
 
@@ -117,6 +119,7 @@ export class RunHistory implements Property {
       reachableSinceUs: this.reportsConnections ? cluster?.reachableSinceUs.bind(cluster) : undefined,
       countsQueueing: hasLatencyLimit && facts.hasCapacities === true,
       lastOverloadUs: facts.lastOverloadUs,
+      wasAtCapacitySince: facts.wasAtCapacitySince,
       latencyLimitUs: deadlines.deliveryUs,
       listsAllFaults: true,
       storesMessages: (node) => !hasReplicas || nodes[node]?.role === 'replica',
@@ -197,8 +200,7 @@ export class RunHistory implements Property {
           node,
           room: operation.room,
           isProbe: operation.isProbe,
-          isUnderLoad: operation.isUnderLoad,
-          ...this.#oversizeOf(operation),
+          mayBeRefused: operation.isUnderLoad ?? operation.isOversized,
           ...this.#bytes.add(operation.message),
         });
         break;
@@ -230,6 +232,10 @@ export class RunHistory implements Property {
 
   outcome(_node: NodeId, _room: RoomId, message: MessageId, outcome: Outcome): void {
     this.add({ type: 'outcome', message, outcome });
+  }
+
+  refused(_node: NodeId, _room: RoomId, message: MessageId): void {
+    this.add({ type: 'refused', message });
   }
 
   /**
@@ -372,18 +378,28 @@ export class RunHistory implements Property {
     this.#isSettled = true;
   }
 
-  /** A message that is still on a replica's disk, or in a server's stable storage, is not lost, even if no client got it. */
+  /** A message that a server still has, on its disk or in its log, is not lost, even if no client got it. */
   ended(): void {
     const replicas = this.#facts.nodes.filter((node) => node?.role === 'replica' && !this.#cluster?.isRetired(node.id));
     let stableHolders: ReadonlyMap<MessageId, NodeId> | undefined;
-    for (const { id: message, room, orderIndex, firstReceiver } of this.checker.messages.values()) {
+    for (const record of this.checker.messages.values()) {
+      const { id: message, room, orderIndex, firstReceiver } = record;
       if (firstReceiver !== undefined) continue;
       stableHolders ??= this.#storedFirst?.holders();
+      const hasIt = ({ id, disk }: NodeInfo) => disk?.slotOf(room.name, message) || this.#stillHasApplied(id, record);
       // A replica may still remove an entry from its log that no replica has applied.
-      const replica = orderIndex < 0 ? undefined : replicas.find((node) => node?.disk?.slotOf(room.name, message));
+      const replica = orderIndex < 0 ? undefined : replicas.find((node) => node !== undefined && hasIt(node));
       const holder = replica?.id ?? stableHolders?.get(message);
       if (holder !== undefined) this.add({ type: 'stored', node: holder, message });
     }
+  }
+
+  /** Whether the replica has applied or restored the message since its last crash. */
+  #stillHasApplied(replica: NodeId, { id, room, firstReplica, appliedSeq }: MessageRecord): boolean {
+    const log = this.#logOf(room.name);
+    if (log !== undefined) return (log.positionOf(id) ?? never) < log.nextPositionOf(replica);
+    const hasErased = ({ node, startSeq }: Fault) => node === replica && startSeq > appliedSeq;
+    return replica === firstReplica && !this.checker.faults.crashes.some(hasErased);
   }
 
   booted(node: NodeId): void {
@@ -416,17 +432,6 @@ export class RunHistory implements Property {
     this.#retiredClients.add(node);
     if (this.#downClients.has(node)) this.add({ type: 'stopped', node });
     for (const user of this.#facts.otherUsers?.get(node) ?? []) this.retired(user);
-  }
-
-  /**
-   * Marks a message whose body is above the guaranteed size, unless it is a probe message. The bytes of a message are
-   * its id, a space, and its body.
-   */
-  #oversizeOf({ message, isProbe }: Extract<Operation, { kind: 'broadcast' }>) {
-    const { maxGuaranteedBytes = Number.POSITIVE_INFINITY } = this.#facts;
-    const bodyBytes = message.bytes.length - message.id.length - 1;
-    const isOversized = bodyBytes > maxGuaranteedBytes && !isProbe;
-    return isOversized ? { oversizedBytes: bodyBytes } : {};
   }
 
   #requestMembership(node: NodeId, { kind, room, request }: Extract<Operation, { kind: 'join' | 'leave' }>): void {

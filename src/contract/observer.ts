@@ -43,6 +43,11 @@ export interface Observer {
   broadcast(room: RoomId, messageId: MessageId): void;
   /** The result of a broadcast or a change, as far as the client can know. */
   outcome(room: RoomId, messageId: MessageId, outcome: Outcome, reason?: string): void;
+  /**
+   * A send has failed within a second of its call. Only a client of programs reports this, because only programs get
+   * loads and sizes that they may refuse. It is no outcome, because the client may retry.
+   */
+  refused(room: RoomId, messageId: MessageId): void;
   /** The application receives the message. Positions count from 1. With `positions: 'sparse'`, 0 means no position. */
   delivered(room: RoomId, position: number, message: Message): void;
   /**
@@ -153,6 +158,7 @@ export const observations: Readonly<Record<ObservationName, ObservationSpec>> = 
     tag: 33,
     arguments: [room, messageId, ['outcome', 'outcome'], ['reason', 'optional text']],
   },
+  refused: { role: 'client', tag: 56, arguments: [room, messageId] },
   delivered: { role: 'client', tag: 34, arguments: [room, position, message] },
   listed: { role: 'client', tag: 54, arguments: [room, ['change', 'list change']] },
   resumed: { role: 'client', tag: 35, arguments: [room, ['cursor', 'position or 0']] },

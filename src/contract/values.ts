@@ -70,13 +70,14 @@ export function makeMessage(messageId: MessageId, body: string): Message {
  * - Only unchanged programs get a `ChangeOperation`.
  */
 export type Operation =
-  /** With `isUnderLoad`, the send may fail without a fault, for example at a rate limit. */
+  /** The system may refuse a message that `isUnderLoad`, or that `isOversized`: above `workload.guaranteed-size`. */
   | {
       readonly kind: 'broadcast';
       readonly room: RoomId;
       readonly message: Message;
       readonly isProbe?: true;
       readonly isUnderLoad?: true;
+      readonly isOversized?: true;
     }
   | { readonly kind: 'join'; readonly room: RoomId; readonly request: MessageId }
   /** With `isRemoval`, the client does not leave by itself: another client kicks it, with the same `request` id. */

@@ -60,6 +60,6 @@ function questionsOfLog(log: LogFacts): readonly OpenQuestion[] {
   if (log.roomWithoutOthers !== undefined) return [loneSenderQuestion(log.roomWithoutOthers)];
   // In a log that may lack lines, undecided messages are normal, and the report only lists them. A room without any
   // member still makes the verdict inconclusive.
-  const undecided = counts.ledger.undecidedAcknowledged.find(({ reason }) => isComplete || reason === 'no-receiver');
+  const undecided = counts.ledger.undecidedLosses.find(({ reason }) => isComplete || reason === 'no-receiver');
   return undecided === undefined ? [] : [undecidedQuestion(undecided)];
 }

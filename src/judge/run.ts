@@ -1,7 +1,7 @@
 /** Computes the verdict of a single simulated run. */
 
 import { assert } from '../base/assert.ts';
-import { exemptions, type LedgerEntry, type MessageCounts, type Unchecked } from '../checker/index.ts';
+import { type ExemptionReason, exemptions, type LedgerEntry, type MessageCounts } from '../checker/index.ts';
 import type { Expectation, KnownFinding } from '../scenario/index.ts';
 import { findingsWithEntry } from './entry.ts';
 import {
@@ -28,7 +28,7 @@ export interface ReachedLimit {
 export interface RunFacts {
   /** Includes findings for a stuck run and for crashed programs. */
   readonly findings: readonly Finding[];
-  readonly counts: Pick<MessageCounts, 'ledger'>;
+  readonly counts: Pick<MessageCounts, 'ledger' | 'exempted'>;
   readonly finalReads: {
     readonly isHistoryUnchecked: boolean;
     readonly states: 'none' | 'compared' | 'unanswered' | 'skipped';
@@ -39,8 +39,6 @@ export interface RunFacts {
    * caused that. `stalledMessage` is set if a message arrived only after a later one was sent.
    */
   readonly stuck: { readonly stalledMessage?: object } | null;
-  /** The parts of the run that the checker could not check. */
-  readonly unchecked: readonly Unchecked[];
   readonly tests: readonly TestFacts[];
   readonly unmet: readonly UnmetExpectation[];
   /**
@@ -81,25 +79,33 @@ function expectedWaiver(expected: readonly string[], { kind, property }: Finding
 export function doubtsOf(run: RunFacts): readonly OpenQuestion[] {
   // If a limit ended the run, it explains all messages that were still in flight, so report only the limit.
   if (run.limit !== null) return [limitQuestion(run.limit)];
-  const undecided = run.counts.ledger.undecidedAcknowledged.find((entry) => !isPartOfFinding(entry, run));
-  const ofLedger = undecided === undefined ? [] : [undecidedQuestion(undecided)];
+  // A failed read has a more specific report: the run is stuck, or its history is unchecked.
+  const isDoubt = (reason: ExemptionReason) =>
+    reason !== 'read-failed' && !(isHalted(run) && reasonsOfHalt.includes(reason));
+  const ofMessages = doubtsOfMessages(run.counts, isDoubt);
   // A system that has stopped working cannot answer the final reads, so their absence is not reported separately.
-  if (isHalted(run)) return ofLedger;
+  if (isHalted(run)) return ofMessages;
   return [
-    ...ofLedger,
+    ...ofMessages,
     ...(run.finalReads?.isHistoryUnchecked ? [uncheckedHistory] : []),
     ...(run.finalReads?.states === 'unanswered' ? [uncheckedState] : []),
-    ...run.unchecked.filter(({ mayHideFinding }) => mayHideFinding).map(questionOfUnchecked),
   ];
 }
 
-/**
- * If the system has stopped working, the messages still in flight are part of the finding about that stop, and are not
- * reported separately.
- */
-function isPartOfFinding({ reason }: LedgerEntry, run: RunFacts): boolean {
-  const isUnderWay = reason === 'stuck' || reason === 'unfinished';
-  return isUnderWay && isHalted(run);
+/** If the system has stopped working, the messages that are still in flight are part of that finding. */
+const reasonsOfHalt: readonly ExemptionReason[] = ['stuck', 'unfinished', 'failed-probe'];
+
+/** Doubt is no pass: returns a question about the first anomaly that the checker has seen, and could not judge. */
+function doubtsOfMessages(
+  { ledger, exempted }: RunFacts['counts'],
+  isDoubt: (reason: ExemptionReason) => boolean,
+): readonly OpenQuestion[] {
+  const loss = ledger.undecidedLosses.find(({ reason }) => isDoubt(reason));
+  if (loss !== undefined) return [undecidedQuestion(loss)];
+  const other = exempted.find(({ reason }) => exemptions[reason].state === 'undecided' && isDoubt(reason));
+  if (other === undefined) return [];
+  const { kind, count, reason } = other;
+  return [questionAbout(`${count === 1 ? 'a message' : `${count} messages`} may be ${kind}`, reason)];
 }
 
 /**
@@ -126,11 +132,9 @@ function gapsOfScripts(run: RunFacts): readonly OpenQuestion[] {
 function coverageGapsOf(run: RunFacts): readonly OpenQuestion[] {
   if (isCutShort(run)) return [];
   const hasOtherDeliveries = run.counts.ledger.delivered > 0;
-  const gaps = run.unmet
+  return run.unmet
     .filter(({ ofPpm }) => ofPpm === allRunsPpm)
     .map((each) => (each.kind === 'deliveries' && hasOtherDeliveries ? workloadUndelivered : questionOfUnmet(each)));
-  const untested = run.unchecked.filter(({ mayHideFinding }) => !mayHideFinding);
-  return [...untested.map(questionOfUnchecked), ...gaps];
 }
 
 function limitQuestion({ key, description }: ReachedLimit): OpenQuestion {
@@ -144,10 +148,6 @@ function remedyOfLimit(key: ReachedLimit['key']): string {
     return 'look for a memory leak, make the scenario smaller, or raise --max-old-space-size in NODE_OPTIONS';
   if (key === null) return 'make the scenario smaller, or run it on a larger machine';
   return `raise \`limits.${key}\`, or make the scenario smaller`;
-}
-
-function questionOfUnchecked({ reason, remedy, mayHideFinding }: Unchecked): OpenQuestion {
-  return { kind: mayHideFinding ? 'undecided' : 'no-effect', reason, remedy };
 }
 
 const uncheckedHistory: OpenQuestion = {
@@ -164,6 +164,10 @@ const uncheckedState: OpenQuestion = {
 
 export function undecidedQuestion({ message, room, receiver, reason }: LedgerEntry): OpenQuestion {
   const lack = receiver === null ? 'nobody got' : `${receiver} never got`;
+  return questionAbout(`${lack} ${message} in room ${room}`, reason);
+}
+
+function questionAbout(anomaly: string, reason: ExemptionReason): OpenQuestion {
   const { text, remedy = 'give the system more time, with `heal.within`' } = exemptions[reason];
-  return { kind: 'undecided', reason: `${lack} ${message} in room ${room}, which is undecided: ${text}`, remedy };
+  return { kind: 'undecided', reason: `${anomaly}, which is undecided: ${text}`, remedy };
 }

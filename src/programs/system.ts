@@ -110,7 +110,7 @@ export function programSystem(
     sometimesInSource: sometimesNamesOf(plans.flatMap(versionsOf), scenarioFolder),
     topologyOptions: [],
     codec,
-    observes: ['listed', 'readReturned', 'subscribed', 'unsubscribed'],
+    observes: ['refused', 'listed', 'readReturned', 'subscribed', 'unsubscribed'],
     // Database ids have gaps.
     positions: 'sparse',
     enforcesHandlerLimit: true,

@@ -1,7 +1,7 @@
 /** The result of a run as plain data. */
 
 import { groupBy } from '../base/lists.ts';
-import type { MessageCounts, Persistence, Unchecked } from '../checker/index.ts';
+import type { MessageCounts, Persistence } from '../checker/index.ts';
 import { idOfKey, isSameKey } from '../contract/finding-key.ts';
 import type { ChangeKind, Guarantees, MessageId, Violation } from '../contract/index.ts';
 import {
@@ -228,8 +228,6 @@ export interface RunResult extends Judgement {
   readonly finalReads: FinalReads | null;
   /** Null unless a limit has ended the run. */
   readonly limit: ReachedLimit | null;
-  /** The parts of the run that the checker could not check. */
-  readonly unchecked: readonly Unchecked[];
   /** Null unless the run has ended stuck, or a message was stalled. */
   readonly stuck: Stuck | null;
   /** For each program, tier or role with a capacity: that of the node which was busy for longest. */

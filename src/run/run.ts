@@ -98,7 +98,6 @@ function resultOf(options: RunOptions, execution: Execution): RunResult {
     finalReads,
     limit: limitReached(execution),
     stuck: phases.stuck?.details ?? null,
-    unchecked: checker.messages.queries.unchecked(),
     tests: phases.tests.results(),
     unmet,
     endedEarly: isEarlyEnd(end),

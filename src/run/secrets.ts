@@ -88,8 +88,8 @@ function addTokens(tokens: Set<string>, { what, name, detail }: TraceEntry): voi
 
 /** Masks the fields of a result that may quote a program's output. */
 export function maskedResult(secrets: Secrets | undefined, result: RunResult): RunResult {
-  const { findings, questions, stuck, limit, unchecked, warnings, crashes, uncheckedEntries } = result;
-  const texts = { findings, questions, stuck, limit, unchecked, warnings, crashes };
+  const { findings, questions, stuck, limit, warnings, crashes, uncheckedEntries } = result;
+  const texts = { findings, questions, stuck, limit, warnings, crashes };
   return { ...result, ...masked(secrets, { ...texts, ...(uncheckedEntries && { uncheckedEntries }) }) };
 }
 

@@ -71,7 +71,7 @@ export interface PlannedBroadcasts {
   readonly count?: number | undefined;
   readonly everyUs?: number | undefined;
   readonly everyTrips?: number;
-  /** The sends may fail without a fault, for example at a rate limit. */
+  /** The system may refuse these messages, for example at a rate limit. */
   readonly isUnderLoad?: true;
   /** The number of the first message. Making a case assigns it. Without it, a message takes the run's next number. */
   readonly number?: number;
@@ -102,7 +102,7 @@ export const workloadSchema = mapping({
   'guaranteed-size': quantity(size)
     .optional()
     .describe(
-      'The largest message that the system must acknowledge or reject; it may ignore larger ones. `chaos` sets this when it tries sizes that you have not configured.',
+      'The largest message that the system must accept. It may refuse a larger one, but must do so within a second. `chaos` sets this when it tries sizes that you have not configured.',
     ),
   alphabet: keyword(alphabets)
     .prefault('ascii')

@@ -172,6 +172,12 @@ export class ProcessHost implements Host<AnyPacket>, Observer {
     this.#observer.outcome(this.id, room, messageId, outcome, reason);
   }
 
+  refused(room: RoomId, messageId: string): void {
+    if (!this.#accepts('refused', room, messageId)) return;
+    this.#addToDigest('refused', 0, hashAppend(hashString(room), hashString(messageId)));
+    this.#observer.refused(this.id, room, messageId);
+  }
+
   delivered(room: RoomId, position: number, message: Message): void {
     const isValid =
       this.#mayReportDelivered &&

@@ -11,7 +11,7 @@ import type { Scenario } from '../../src/scenario/types.ts';
 /** The counts of a run that passed, with these changes. */
 export function countsWith(given: Partial<RunResult['counts']> = {}): RunResult['counts'] {
   const states = { delivered: 796, notExpected: 4, tolerated: 0, findings: 0, undecided: 0 };
-  const ledger = { total: 800, ...states, toleratedLosses: [], undecidedAcknowledged: [] };
+  const ledger = { total: 800, ...states, toleratedLosses: [], undecidedLosses: [] };
   return { sent: 400, acknowledged: 398, violated: {}, exempted: [], ledger, longestOutage: null, ...given };
 }
 
@@ -31,7 +31,6 @@ export function resultWith(given: Partial<RunResult> = {}, expect: Scenario['exp
     planned: [],
     tests: [],
     limit: null,
-    unchecked: [],
     findings: [],
     failedChecks: [],
     bounds: {
@@ -100,7 +99,7 @@ export const withoutDeliveries: Partial<RunResult> = {
 /** The facts of a run whose ledger cannot decide about an acknowledged message. */
 export function undecidedFor(reason: LedgerEntry['reason'] = 'own-exit'): Partial<RunResult> {
   const entry = { message: 'c1-1', room: 'general', receiver: 'c2', reason, fault: null };
-  return { counts: countsWith({ ledger: { ...countsWith().ledger, undecidedAcknowledged: [entry] } }) };
+  return { counts: countsWith({ ledger: { ...countsWith().ledger, undecidedLosses: [entry] } }) };
 }
 
 /** Why a run is stuck, or else why it is inconclusive. */

@@ -1,7 +1,7 @@
 /**
  * The availability invariant. While no fault is active, the cluster connects clients and answers their requests in
  * time. After all faults have ended, it answers every request. A request may wait in a queue, so its deadline restarts
- * whenever an earlier request is answered, unless a node was overloaded meanwhile.
+ * whenever an earlier request is answered, unless a node was overloaded meanwhile. A probe has no deadline.
  */
 import {
   allowsMissedMessages,
@@ -43,6 +43,7 @@ interface Request {
   readonly kind: 'broadcast' | 'join' | 'leave';
   readonly client: NodeId;
   readonly room: RoomId;
+  readonly isProbe?: boolean | undefined;
   readonly atUs: number;
 }
 
@@ -67,9 +68,11 @@ class Available implements Property {
       case 'disconnect':
         this.#beforeFaultOf(client);
         break;
-      case 'broadcast':
-        this.#request(operation.message.id, { kind: operation.kind, client, room: operation.room });
+      case 'broadcast': {
+        const { kind, message, room, isProbe } = operation;
+        this.#request(message.id, { kind, client, room, isProbe });
         break;
+      }
       case 'join':
       case 'leave':
         this.#request(operation.request, { kind: operation.kind, client, room: operation.room });
@@ -79,7 +82,7 @@ class Available implements Property {
 
   outcome(client: NodeId, room: RoomId, messageId: MessageId, outcome: Outcome): void {
     const request = this.#answer(messageId, { kind: 'broadcast', client, room });
-    if (request === undefined || outcome !== 'unknown') return;
+    if (request === undefined || request.isProbe || outcome !== 'unknown') return;
     const hasFailedSince = this.#healthySinceUs(client) > request.atUs;
     if (hasFailedSince) return;
     const description = `${this.#context.nameOf(client)} does not know the outcome of ${messageId}, although nothing failed since its request`;
@@ -122,9 +125,9 @@ class Available implements Property {
   }
 
   onDeadline(): void {
-    const { messages, report } = this.#context;
+    const { report } = this.#context;
     // A system that answers the probes has not stopped, even if it never answers some earlier request.
-    const hasStopped = [...this.#open.keys()].some((id) => messages.messages.get(id)?.isProbe);
+    const hasStopped = [...this.#open.values()].some(({ isProbe }) => isProbe);
     for (const [check, finding] of this.#obligations())
       report(check, check === 'unanswered' && !hasStopped ? { ...finding, kind: 'unresolved' } : finding);
   }
@@ -197,14 +200,14 @@ class Available implements Property {
 
   #checkOpen(): void {
     const { cluster, deadlines, nowUs, nameOf, report } = this.#context;
-    for (const [messageId, { kind, client, room, atUs }] of this.#open) {
+    for (const [messageId, { kind, client, room, isProbe, atUs }] of this.#open) {
       const answeredUs = this.#answers.findLast(({ requestedUs }) => requestedUs <= atUs)?.atUs ?? 0;
       // `queuedUs` never decreases from one request to the next, so the loop can stop at the first one that is in time.
       const hadOverload = (cluster.facts.lastOverloadUs?.() ?? -1) >= atUs;
       const queuedUs = hadOverload ? atUs : Math.max(atUs, answeredUs);
       if (nowUs() - queuedUs <= deadlines.responseUs) return;
       const waitedUs = nowUs() - Math.max(queuedUs, cluster.log(room).progressedUs, this.#healthySinceUs(client));
-      if (kind !== 'broadcast' || waitedUs <= deadlines.responseUs) continue;
+      if (kind !== 'broadcast' || isProbe || waitedUs <= deadlines.responseUs) continue;
       const description = `${nameOf(client)} waited ${formatMs(waitedUs)} for the outcome of ${messageId}, although nothing failed; the limit is ${formatMs(deadlines.responseUs)} (deadlines.response)`;
       report('answered-late', { description, nodes: [client], room, messageId });
     }

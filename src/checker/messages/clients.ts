@@ -8,6 +8,8 @@ import { type MessageRecord, never, type Receiver } from './records.ts';
 export class Clients {
   readonly peers = new Set<NodeId>();
   readonly stopped = new Set<NodeId>();
+  /** The senders that have reported an acknowledgement. */
+  readonly acknowledged = new Set<NodeId | undefined>();
   /** For each client, the event number of its latest crash. */
   readonly crashSeqs = new Map<NodeId, number>();
 

@@ -22,10 +22,8 @@ export type HistoryFact =
       readonly node: NodeId | undefined;
       readonly room: RoomId;
       readonly isProbe?: boolean | undefined;
-      /** The message is part of a load, under which its send may fail. */
-      readonly isUnderLoad?: boolean | undefined;
-      /** The body size, if it is above the size that the system guarantees to handle. */
-      readonly oversizedBytes?: number | undefined;
+      /** The message is part of a load, or has a size that the scenario does not state. */
+      readonly mayBeRefused?: boolean | undefined;
     } & MessageCopy)
   /**
    * The sender asks to edit or delete its message, once its earlier edits of that message have an outcome. `content` is
@@ -41,6 +39,8 @@ export type HistoryFact =
   /** `peer` is another device of the client's user. Both have had time to catch up, so their states must be equal. */
   | { readonly type: 'compared'; readonly node: NodeId; readonly room: RoomId; readonly peer: NodeId }
   | { readonly type: 'outcome'; readonly message: MessageId; readonly outcome: Outcome }
+  /** A send has failed within a second of its call. That is no outcome, because the sender may retry. */
+  | { readonly type: 'refused'; readonly message: MessageId }
   /** A replica appends the message to the room's log. Exactly the clients that are members now must receive it. */
   | ({ readonly type: 'applied'; readonly node: NodeId; readonly room: RoomId } & MessageCopy)
   /** `position` is the system's own sequence number for the message. These numbers ascend, and may have gaps. */
@@ -107,7 +107,7 @@ export type HistoryFact =
    * skipped each, or it must be past its deadline.
    */
   | { readonly type: 'declared-lost'; readonly messages: readonly MessageId[] }
-  /** The message is on a server's disk at the end of the run. */
+  /** A server still has the message at the end of the run. */
   | { readonly type: 'stored'; readonly node: NodeId; readonly message: MessageId }
   /** The client's final read got no answer, for example because the client could not log in. */
   | { readonly type: 'read-failed'; readonly node: NodeId; readonly room: RoomId }

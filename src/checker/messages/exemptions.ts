@@ -5,8 +5,9 @@
  * they happened.
  */
 import { assert } from '../../base/assert.ts';
-import { allowsMissedMessages, type NodeId } from '../../contract/index.ts';
+import { allowsMissedMessages } from '../../contract/index.ts';
 import type { Clients } from './clients.ts';
+import type { FailedSends } from './failed-sends.ts';
 import type { Fault, FaultLog, Path } from './fault-log.ts';
 import { type Interval, type MessageCheckerOptions, type MessageRecord, never, type Receiver } from './records.ts';
 
@@ -38,8 +39,7 @@ export interface Miss extends Path {
 export interface Facts extends MessageCheckerOptions {
   readonly faults: FaultLog;
   readonly clients: Clients;
-  /** The messages above the guaranteed size, with the sizes of their bodies, in order of sending. */
-  readonly oversized: ReadonlyMap<MessageRecord, number>;
+  readonly failedSends: FailedSends;
 }
 
 interface Row {
@@ -143,13 +143,14 @@ const rows = {
     applies: findExpiry,
   },
   // The sender may be displaying its own message without the system ever having received it:
-  // 1. c1 sends m1, and reports no outcome. 2. A server crashes. 3. c1 shows m1, and nobody else does.
+  // 1. c1 sends m1, and never reports acknowledgements. 2. A server crashes. 3. c1 shows m1, and nobody else does.
   echo: {
     state: 'undecided',
     text: 'only its sender got it, which may be a local echo',
     remedy: 'report `acknowledged` when the server accepts a message',
     applies: (miss, facts) =>
       miss.message.hasLateEcho &&
+      !facts.clients.acknowledged.has(miss.message.sender) &&
       isUnacknowledged(miss) &&
       (!facts.listsAllFaults || findFailedSend(miss, facts) !== undefined),
   },
@@ -160,19 +161,23 @@ const rows = {
     applies: (miss, facts) =>
       isUnacknowledged(miss) && !isExpectedByValidity(miss.message, facts) && findFailedSend(miss, facts),
   },
-  // A rate limit or a serialization error needs no fault:
-  // 1. c1 sends m1, as one of hundreds or during a hold. 2. The server answers with an error. 3. Nobody gets m1.
+  // 1. c1 sends m1, as one of hundreds or with an unstated size. 2. The server answers with an error at once.
+  refused: {
+    state: 'tolerated',
+    text: 'refused at once, under load or at a size that the scenario does not state',
+    applies: (miss, { failedSends }) => isGivenUp(miss) && failedSends.excuseOf(miss.message) === 'refused',
+  },
+  // 1. c1 sends m1. 2. A hold or a stated capacity delays it. 3. c1 times out, or gets a serialization error.
   contention: {
     state: 'tolerated',
-    text: 'the send failed under load or during a hold, and was never acknowledged',
-    applies: (miss) => miss.message.mayFail && isGivenUp(miss),
+    text: 'never acknowledged, and its sender waited during a hold or at a stated capacity',
+    applies: (miss, { failedSends }) => isGivenUp(miss) && failedSends.excuseOf(miss.message) === 'contention',
   },
   // 1. A server loses power, and boots. 2. An idle hour passes. 3. c1's first send fails on the dead connection.
   'first-attempt': {
-    state: 'undecided',
-    text: 'never acknowledged, and an earlier fault may have broken the idle connection',
-    remedy: 'let the client retry',
-    applies: (miss, facts) => isGivenUp(miss) && isFirstAttempt(miss, facts),
+    state: 'tolerated',
+    text: 'never acknowledged, and an earlier fault had broken the idle connection',
+    applies: (miss, facts) => isGivenUp(miss) && findUnnoticedFault(miss, facts),
   },
   // 1. A log has no line for faults. 2. m1 is acknowledged to c1, under at-most-once. 3. c2 never gets m1.
   'faults-unknown': {
@@ -181,30 +186,22 @@ const rows = {
     remedy: 'log all joins and faults, and use --complete',
     applies: (miss, facts) => !facts.listsAllFaults && couldFaultExempt(miss, facts),
   },
-  // A message above the size that the system must handle can block other messages. Two examples:
-  // 1. c1 sends an oversized m1. 2. c1 gets no answer, and retries forever. 3. c1's next message waits behind m1.
-  // 1. An oversized m1 is acknowledged. 2. The server closes the connection of c2 instead of sending m1.
-  oversized: {
-    state: 'undecided',
-    text: 'the service did not handle a large message',
-    remedy: 'state `workload.size`',
-    applies: followsFromSize,
-  },
-  // 1. Under load, m1 is acknowledged to c1. 2. A send of c2 fails, so c2 reconnects before m1 arrives.
-  'reconnected-in-contention': {
+  // 1. m1 is acknowledged to c1. 2. The server refuses a message of c2, so c2 reconnects before m1 arrives.
+  reconnected: {
     state: 'tolerated',
-    text: 'only connected clients must get it, and the connection ended under load or during a hold',
+    text: 'only connected clients must get it, and the client reconnected after its own send was refused',
     applies: (miss, facts) =>
-      endedInFlight(miss, facts).some(
-        ({ endSeq }) => miss.message.mayFail || facts.faults.holds.wasActive(miss.message.sentSeq, endSeq),
+      endedInFlight(miss, facts).some((ended) =>
+        miss.receivers.some(({ node }) => facts.failedSends.hasEnded(node, ended)),
       ),
   },
-  // 1. c2 subscribes. 2. m1 is acknowledged to c1. 3. No fault happens, but c2's connection ends before m1 arrives.
+  // A server may recycle its connections. But it may not drop a reader because of a message that it has accepted:
+  // 1. c2 subscribes. 2. An ordinary m1 is acknowledged to c1. 3. Without a fault, c2's connection ends before m1 arrives.
   'connection-ended': {
     state: 'undecided',
     text: 'the subscription ended without a fault while the message was in flight',
     remedy: 'keep the connection open',
-    applies: (miss, facts) => endedInFlight(miss, facts).length > 0,
+    applies: (miss, facts) => !isLargeOrUnderLoad(miss.message) && endedInFlight(miss, facts).length > 0,
   },
   // 1. m1 is acknowledged to c1. 2. c2 gets none of the probe messages that test recovery, so c2 is reported as stuck.
   // 3. m1 may still arrive once c2 works again.
@@ -281,7 +278,7 @@ export const exemptions: Readonly<Record<ExemptionReason, Row>> = rows;
 export const exemptionReasons = Object.keys(rows) as readonly ExemptionReason[];
 
 /** `outside-model` names no single fault, because several faults together exceed the fault model. */
-const toleratedWithoutFault: readonly ExemptionReason[] = ['contention', 'reconnected-in-contention', 'outside-model'];
+const toleratedWithoutFault: readonly ExemptionReason[] = ['refused', 'contention', 'reconnected', 'outside-model'];
 
 export interface Exemption {
   readonly reason: ExemptionReason;
@@ -301,8 +298,16 @@ export function exemptionOf(miss: Miss, facts: Facts): Exemption | undefined {
   return undefined;
 }
 
-export function exemptionByFault(reason: ExemptionReason, fault: Fault, { sentSeq, sentUs }: MessageRecord): Exemption {
-  if (fault.isSpontaneous) return { reason: 'own-exit' };
+/** No probe needs to get through if its sender's or its receiver's servers have had more faults than the model allows. */
+export function exemptionOfFailedProbe({ message, receivers }: Miss, { isOutsideModel }: Facts): Exemption {
+  const nodes = [message.sender ?? [], receivers.map(({ node }) => node)].flat();
+  return { reason: nodes.some((node) => isOutsideModel?.(node, message.room.name)) ? 'outside-model' : 'failed-probe' };
+}
+
+export function exemptionByFault(reason: ExemptionReason, fault: Fault, message: MessageRecord): Exemption {
+  const { sentSeq, sentUs } = message;
+  // The exit is a finding of its own, and no guarantee covers a message that the system has not accepted.
+  if (fault.isSpontaneous && !isUnacknowledged({ message })) return { reason: 'own-exit' };
   const lacksTimes = sentUs === undefined || fault.endUs === undefined;
   if (fault.endSeq < sentSeq && lacksTimes) return { reason: 'no-times' };
   return { reason, fault };
@@ -360,56 +365,10 @@ function mayBeInFlight(miss: Miss): boolean {
   return miss.skippedSeq === never || mayBeRejected;
 }
 
-/** Whether the system has neither accepted nor rejected the message. */
-export function isUnanswered(message: MessageRecord): boolean {
-  return message.outcome !== 'rejected' && isUnacknowledged({ message });
-}
+const largeLength = 1_000;
 
-/**
- * Returns the client's first oversized message that got no response. The client may retry that message forever, and do
- * nothing else.
- */
-export function blockerOf(node: NodeId | undefined, { oversized }: Facts): MessageRecord | undefined {
-  for (const message of oversized.keys()) if (message.sender === node && isUnanswered(message)) return message;
-  return undefined;
-}
-
-/** Whether the message is an unanswered oversized one that blocks its sender's outbox, or is queued behind one. */
-export function isStuckInOutbox(message: MessageRecord, facts: Facts): boolean {
-  const blocker = blockerOf(message.sender, facts);
-  if (blocker === undefined) return false;
-  return blocker.sentSeq <= message.sentSeq && isUnacknowledged({ message });
-}
-
-function followsFromSize(miss: Miss, facts: Facts): boolean {
-  if (facts.oversized.size === 0) return false;
-  const isOfBlockedClient = isStuckInOutbox(miss.message, facts) || isReceiverRetrying(miss, facts);
-  return isOfBlockedClient || isReaderDropped(miss, facts);
-}
-
-/**
- * Whether the receiver was busy retrying an oversized message of its own before the missing message was due. Returns
- * false if the receiver got a later message, and so skipped the missing one.
- */
-function isReceiverRetrying(miss: Miss, facts: Facts): boolean {
-  if (miss.skippedSeq !== never || miss.receivers.length === 0) return false;
-  const blockedUs = ({ node }: Receiver) => blockerOf(node, facts)?.sentUs ?? never;
-  return miss.receivers.every((receiver) => blockedUs(receiver) < deadlineOf(miss, facts));
-}
-
-/**
- * Whether the message may be missing because an oversized message (this one or another) broke the receiver's
- * subscription. The oversized message must have been sent during the subscription, and never delivered to this
- * receiver. The subscription must have ended before the delivery deadlines of both messages.
- */
-function isReaderDropped(miss: Miss, facts: Facts): boolean {
-  const isMissing = (large: MessageRecord) => miss.receivers.every(({ deliveries }) => !deliveries.has(large));
-  const missing = [...facts.oversized.keys()].filter((large) => large.room === miss.message.room && isMissing(large));
-  return brokenSubscriptions(miss, facts).some(({ startSeq, endSeq, endUs = 0 }) => {
-    const endsInTimeFor = (message: MessageRecord) => endUs <= deadlineOf({ message }, facts);
-    const isSentIn = ({ sentSeq }: MessageRecord) => startSeq < sentSeq && sentSeq <= endSeq;
-    return endsInTimeFor(miss.message) && missing.filter(isSentIn).some(endsInTimeFor);
-  });
+function isLargeOrUnderLoad({ mayBeRefused, content = '' }: MessageRecord): boolean {
+  return mayBeRefused || content.length > largeLength;
 }
 
 /** Returns the event at which the receiver left or unsubscribed, and so stopped expecting the message. */
@@ -549,13 +508,13 @@ function isSuperseded({ room, index, sender, outcomeUs = never }: MessageRecord,
 }
 
 /**
- * Whether this send is the sender's first opportunity to notice an earlier fault:
+ * Finds an earlier fault that the sender could not notice before this send:
  *
  * 1. A server loses power, and boots. c1 is idle, so its connection still looks open.
  * 2. An hour later, c1 sends m1 and m2. Both fail, within the latency limit of each other.
  * 3. A minute later, m3 fails too. c1 has had time to reconnect by then, so the loss of m3 is a violation.
  */
-function isFirstAttempt(miss: Miss, { faults, latencyLimitUs }: Facts): boolean {
+function findUnnoticedFault(miss: Miss, { faults, latencyLimitUs }: Facts): Fault | undefined {
   const { sentSeq, sentUs = 0 } = miss.message;
   let earlier = miss.message.previousInOutbox;
   const isJustNow = ({ outcomeUs = 0 }: MessageRecord) => outcomeUs > sentUs - latencyLimitUs;
@@ -563,7 +522,7 @@ function isFirstAttempt(miss: Miss, { faults, latencyLimitUs }: Facts): boolean 
   const triedSeq = earlier?.sentSeq ?? -1;
   const endsBetweenAttempts = ({ endSeq }: Fault) => triedSeq < endSeq && endSeq < sentSeq;
   const isUnnoticed = (fault: Fault) => endsBetweenAttempts(fault) && !faults.hasRecovered(miss, fault);
-  return faults.on(miss).some((fault) => !fault.onlyDelays && isUnnoticed(fault));
+  return faults.on(miss).find((fault) => !fault.onlyDelays && isUnnoticed(fault));
 }
 
 function couldFaultExempt(miss: Miss, facts: Facts): boolean {

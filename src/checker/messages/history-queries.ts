@@ -5,13 +5,12 @@
 
 import type { MessageId, NodeId, RoomId } from '../../contract/index.ts';
 import { deletionOf } from './changes.ts';
-import { type Facts, isUnanswered } from './exemptions.ts';
+import type { Facts } from './exemptions.ts';
 import type { ListCheck } from './lists.ts';
 import type { LossCheck } from './losses.ts';
 import type { MessageStore } from './message-store.ts';
 import type { PersistenceEvidence } from './persistence.ts';
 import { type MessageRecord, never, type Receiver, type Room } from './records.ts';
-import { type Unchecked, uncheckedSizes } from './size-limit.ts';
 import { differenceOfStates } from './states.ts';
 import type { VersionCheck } from './versions.ts';
 
@@ -90,15 +89,6 @@ export class HistoryQueries {
     return new Set(
       this.#facts.faults.crashes.filter(({ startSeq }) => startSeq > firstSeq).flatMap(({ node }) => node ?? []),
     );
-  }
-
-  /** The clients that may retry an oversized message for ever. They need not send, receive or read anything more. */
-  get blockedClients(): readonly NodeId[] {
-    return [...this.#store.oversized.keys()].filter(isUnanswered).flatMap(({ sender }) => sender ?? []);
-  }
-
-  unchecked(): readonly Unchecked[] {
-    return uncheckedSizes(this.#store.oversized, (message) => this.#losses.isTurnedDown(message));
   }
 
   /** Whether the receiver is still missing the message, and no exemption allows that. */

@@ -1,7 +1,8 @@
 /**
  * Checks how long a client waits for a message. If the scenario sets a latency limit, a first delivery after that limit
  * is `late`. Without a latency limit, a delivery after the recovery limit (`heal.within`) is still `overdue`, because a
- * system must recover from each fault, and not only by the end of the run.
+ * system must recover from each fault, and not only by the end of the run. A probe has only the recovery limit, because
+ * the latency limit holds for the stated workload.
  */
 import { defined } from '../../base/assert.ts';
 import type { Anomalies } from './anomalies.ts';
@@ -35,12 +36,13 @@ export class LatencyCheck {
   }
 
   check(wait: Wait, anomalies: Anomalies): boolean {
-    const { checksLatency, reachableSinceUs, isOutsideModel, nameOfNode } = this.#facts;
+    const { reachableSinceUs, isOutsideModel, nameOfNode } = this.#facts;
     const { message, receiver, seq, atUs } = wait;
+    const checksLatency = this.#facts.checksLatency && !message.isProbe;
     const { room, sentUs = never } = message;
     if (atUs <= this.#dueUs(sentUs)) return false;
     let excess: Excess | ExemptionReason | undefined;
-    if (reachableSinceUs !== undefined) excess = this.#excessSinceDue(wait);
+    if (checksLatency && reachableSinceUs !== undefined) excess = this.#excessSinceDue(wait);
     else if (message.sentSeq < receiver.joinedSeq) return false;
     else excess = checksLatency ? this.#excessSinceSent(wait) : this.#excessSinceRecovery(wait);
     if (excess === undefined) return false;
@@ -125,6 +127,8 @@ export class LatencyCheck {
     const dueUs = isAcknowledgedAtOnce ? message.sentUs : message.committedUs;
     if (!this.#facts.listsAllFaults || dueUs === undefined) return undefined;
     if (!this.#isOverdue(wait, dueUs, atUs)) return undefined;
+    // A node at its capacity works through a backlog. The run notices if that never ends.
+    if (this.#facts.wasAtCapacitySince?.(atUs - this.#facts.recoveryLimitUs)) return undefined;
     const miss = { message, receivers: [receiver], laterMessage: undefined, skippedSeq: wait.seq ?? never };
     if (exemptionOf({ ...miss, isExempt: false, stage: 'pending' }, this.#facts) !== undefined) return undefined;
     return { us: atUs - dueUs, although: this.#afterRecovery };

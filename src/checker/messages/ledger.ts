@@ -7,7 +7,7 @@ import { assert } from '../../base/assert.ts';
 import type { MessageId, NodeId, RoomId } from '../../contract/index.ts';
 import { type Exemption, type ExemptionReason, exemptions } from './exemptions.ts';
 import type { Fault } from './fault-log.ts';
-import { type MessageCheckerOptions, type MessageRecord, never } from './records.ts';
+import type { MessageCheckerOptions, MessageRecord } from './records.ts';
 
 /** The number of deliveries in each state. Invariant: the five counts add up to `total`. */
 export interface Ledger {
@@ -20,11 +20,8 @@ export interface Ledger {
   readonly undecided: number;
   /** The first 100 tolerated losses. */
   readonly toleratedLosses: readonly LedgerEntry[];
-  /**
-   * The first 100 missing deliveries that the checker could not judge, although the message was acknowledged or reached
-   * another client. Deliveries that are missing because of an oversized message or a failed read are left out.
-   */
-  readonly undecidedAcknowledged: readonly LedgerEntry[];
+  /** The first 100 missing deliveries that the checker could not judge. Those of a failed read are left out. */
+  readonly undecidedLosses: readonly LedgerEntry[];
 }
 
 export interface LedgerEntry {
@@ -34,8 +31,8 @@ export interface LedgerEntry {
   readonly receiver: string | null;
   readonly reason: ExemptionReason;
   /**
-   * The fault that explains the loss. Null if the checker could not judge the loss, or if a load or a hold
-   * explains it. Also null if several faults together exceeded the fault model; the run's `outsideModel` lists
+   * The fault that explains the loss. Null if the checker could not judge the loss, or if the loss needs no
+   * fault, like a refusal. Also null if several faults together exceeded the fault model; the run's `outsideModel` lists
    * those.
    */
   readonly fault: {
@@ -56,7 +53,7 @@ export class LedgerBuilder {
   readonly #options: Pick<MessageCheckerOptions, 'nameOfNode'>;
   readonly #counts: Record<LedgerState, number>;
   readonly #toleratedLosses: LedgerEntry[];
-  readonly #undecidedAcknowledged: LedgerEntry[];
+  readonly #undecidedLosses: LedgerEntry[];
 
   /** Starts as a copy of `earlier`. */
   constructor(options: Pick<MessageCheckerOptions, 'nameOfNode'>, earlier?: LedgerBuilder) {
@@ -65,12 +62,12 @@ export class LedgerBuilder {
       ? { ...earlier.#counts }
       : { delivered: 0, notExpected: 0, tolerated: 0, findings: 0, undecided: 0 };
     this.#toleratedLosses = earlier ? [...earlier.#toleratedLosses] : [];
-    this.#undecidedAcknowledged = earlier ? [...earlier.#undecidedAcknowledged] : [];
+    this.#undecidedLosses = earlier ? [...earlier.#undecidedLosses] : [];
   }
 
-  /** Whether `undecidedAcknowledged` has room for more entries. */
+  /** Whether `undecidedLosses` has room for more entries. */
   get listsUndecided(): boolean {
-    return this.#undecidedAcknowledged.length < maxEntries;
+    return this.#undecidedLosses.length < maxEntries;
   }
 
   add(state: LedgerState, count = 1): void {
@@ -86,14 +83,9 @@ export class LedgerBuilder {
       this.#toleratedLosses.push(this.#entryOf(message, receiver, exemption));
   }
 
-  /**
-   * Adds an entry to `undecidedAcknowledged` without changing the counts. Oversized messages are not listed, because
-   * the scenario makes no claim about their size.
-   */
+  /** Adds an entry to `undecidedLosses` without changing the counts. */
   listUndecided(message: MessageRecord, receiver: NodeId | undefined, exemption: Exemption): void {
-    const isOpenQuestion = message.committedSeq !== never && exemption.reason !== 'oversized';
-    if (isOpenQuestion && this.listsUndecided)
-      this.#undecidedAcknowledged.push(this.#entryOf(message, receiver, exemption));
+    if (this.listsUndecided) this.#undecidedLosses.push(this.#entryOf(message, receiver, exemption));
   }
 
   /** Asserts that the counts add up to `total`, which the caller must compute independently of the checks. */
@@ -105,7 +97,7 @@ export class LedgerBuilder {
       total,
       ...this.#counts,
       toleratedLosses: this.#toleratedLosses,
-      undecidedAcknowledged: this.#undecidedAcknowledged,
+      undecidedLosses: this.#undecidedLosses,
     };
   }
 

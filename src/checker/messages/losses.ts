@@ -15,11 +15,10 @@ import {
   type Exemption,
   type ExemptionReason,
   exemptionOf,
+  exemptionOfFailedProbe,
   type Facts,
   isGivenUp,
-  isStuckInOutbox,
   isUnacknowledged,
-  isUnanswered,
   leaveOf,
   type Miss,
   type Stage,
@@ -53,7 +52,7 @@ export interface Accounts {
 
 export class LossCheck {
   /**
-   * Maps each message that still exists at the end to a server that has it on disk, or to undefined if a read saw it.
+   * Maps each message that still exists at the end to a server that has it, or to undefined if a read saw it.
    */
   readonly stored = new Map<MessageRecord, NodeId | undefined>();
   readonly #facts: Facts;
@@ -122,29 +121,19 @@ export class LossCheck {
     return exemptionOf(this.#missOf(receiver, [message, undefined], 'pending'), this.#facts) === undefined;
   }
 
-  /** Whether the system never responded to this oversized message, or dropped a receiver's connection because of it. */
-  isTurnedDown(message: MessageRecord): boolean {
-    if (isUnanswered(message)) return true;
-    if (this.#facts.guarantees.to === 'one' && message.firstReceiver !== undefined) return false;
-    const lacking = message.room.receivers.filter(({ deliveries }) => !deliveries.has(message));
-    const misses = lacking.map((receiver) => this.#missOf(receiver, [message, undefined], 'pending'));
-    return misses.some((miss) => exemptionOf(miss, this.#facts)?.reason === 'oversized');
-  }
-
   /**
    * Whether to look for missed messages by comparing the deliveries of different members (`findHiddenGap`). That is
    * only valid if the guarantees do not allow a member to miss any message.
    */
   #mayHideGap(room: Room): boolean {
-    const { guarantees, faults, oversized, clients } = this.#facts;
+    const { guarantees, faults, clients } = this.#facts;
     // If replicas report their log, each member's missing messages are already known exactly.
     if (room.applied.length > 0) return false;
     // The comparison would only rediscover a violation that is already reported.
     if (room.hasDeclaredLosses || room.isOrderViolated) return false;
     const hasExpiries = this.#exempt.size > 0 || faults.mayExpireEarly;
-    const hasBlockedSender = [...oversized.keys()].some(isUnanswered);
     const hasDeletions = room.changed.some((message) => deletionOf(message) !== undefined);
-    if (hasExpiries || hasBlockedSender || hasDeletions) return false;
+    if (hasExpiries || hasDeletions) return false;
     if (!guarantees.order.includes('total') || clients.peers.size > 0) return false;
     return guarantees.to === 'members' && guarantees.persisted;
   }
@@ -318,7 +307,7 @@ export class LossCheck {
     const miss = this.#endedByDeclaredLoss(gap);
     if (isVoid(miss.message)) {
       if (stage === 'pending') return false;
-      if (isFailedProbe(miss.message)) this.#addExemption(miss, { reason: 'failed-probe' }, accounts);
+      if (isFailedProbe(miss)) this.#addExemption(miss, exemptionOfFailedProbe(miss, this.#facts), accounts);
       else ledger.add('notExpected');
       return false;
     }
@@ -443,7 +432,6 @@ export class LossCheck {
       for (const message of sent.reverse()) {
         const { outcome, isProbe, committedSeq, declaredLostSeq } = message;
         if (outcome !== undefined || isProbe || !isAccounted(message, stage)) continue;
-        if (isStuckInOutbox(message, this.#facts)) continue;
         const isHit = () => faults.find({ message, receivers: [] }, ({ onlyDelays }) => !onlyDelays) !== undefined;
         const isDeliveryEnough = () => !getsOutcomes || isHit();
         if (committedSeq !== never && isDeliveryEnough()) continue;
@@ -465,8 +453,9 @@ export class LossCheck {
 
   #describeLost(message: MessageRecord, receivers: readonly NodeId[]) {
     const name = nameOfMessage(message.id);
+    const failure = message.mayBeRefused ? 'too late for a refusal' : 'which no fault on its path explains';
     const subject = isGivenUp({ message })
-      ? `the send of ${name} has failed, which no fault on its path explains`
+      ? `the send of ${name} has failed, ${failure}`
       : `${name} ${describeCommit(message, this.#facts)}`;
     const holders = message.room.receivers.filter(({ deliveries }) => deliveries.has(message));
     const others = holders.some(({ node }) => this.#facts.clients.isStopped(node)) ? 'correct ' : 'other ';
@@ -490,13 +479,19 @@ export class LossCheck {
       return { description, nodes: [node, observer] };
     }
     const server = this.stored.get(message);
-    const where = server === undefined ? "in the room's history" : `on the disk of ${nameOfNode(server)}`;
     const lack = guarantees.to === 'one' ? 'no consumer ever got it' : `${nameOfNode(node)} never got it`;
     return {
-      description: `${name} is stored ${where}, but ${lack}${inRoomOf(message)}`,
+      description: `${name} ${describeCopy(message, server, this.#facts)}, but ${lack}${inRoomOf(message)}`,
       nodes: [...receivers, server],
     };
   }
+}
+
+/** Says why a message that no client has got still exists. Without a `server`, a read has returned it. */
+function describeCopy({ firstReplica }: MessageRecord, server: NodeId | undefined, { nameOfNode }: Facts): string {
+  if (server === undefined) return "is stored in the room's history";
+  if (firstReplica !== undefined) return `was applied by ${nameOfNode(firstReplica)}`;
+  return `is stored on the disk of ${nameOfNode(server)}`;
 }
 
 /** Whether this stage of the check considers the message. The search for pending messages skips those declared lost. */
@@ -526,9 +521,13 @@ function isVoid(message: MessageRecord): boolean {
   return message.isProbe && isUnacknowledged({ message });
 }
 
-/** Whether this is a probe message that failed, and no later probe of the same sender has succeeded. */
-function isFailedProbe({ isProbe, room, index, sender }: MessageRecord): boolean {
-  if (!isProbe) return false;
+/**
+ * Whether this is a probe message that failed, and no later probe of the same sender has arrived. A rejection is an
+ * answer, so it counts only if the receiver is stuck.
+ */
+function isFailedProbe(miss: Miss): boolean {
+  const { isProbe, outcome, room, index, sender } = miss.message;
+  if (!isProbe || (outcome === 'rejected' && !isProbeOfStuckReceiver(miss))) return false;
   for (let later = index + 1; later < room.messages.length; later++) {
     const message = itemAt(room.messages, later);
     const isRetry = message.isProbe && message.sender === sender;

@@ -21,6 +21,7 @@ import { Clients } from './clients.ts';
 import { DeclaredLosses } from './declared-losses.ts';
 import type { Causes, EventOf, HistoryEvent, HistoryPosition, Receipt } from './events.ts';
 import type { Facts } from './exemptions.ts';
+import { FailedSends } from './failed-sends.ts';
 import { FaultLog } from './fault-log.ts';
 import type { MessageFindings, Pending, Persistence } from './findings.ts';
 import { HistoryLosses } from './history-losses.ts';
@@ -83,7 +84,8 @@ export class MessageChecker {
     this.#store = new MessageStore(options, this.#clients);
     this.faults = new FaultLog(options, this.#store.rooms, this.#clients.peers);
     this.historyLosses = new HistoryLosses(options, this.faults);
-    const facts = { ...options, faults: this.faults, clients: this.#clients, oversized: this.#store.oversized };
+    const failedSends = new FailedSends(options, this.faults.holds);
+    const facts = { ...options, faults: this.faults, clients: this.#clients, failedSends };
     this.#facts = facts;
     this.#order = new OrderCheck(facts, this.#anomalies);
     this.#lists = new ListCheck(facts, this.#anomalies, this.#order);
@@ -148,7 +150,7 @@ export class MessageChecker {
         this.#delivered(event);
         break;
       case 'sent':
-        this.#store.sent(event);
+        this.#facts.failedSends.sent(this.#store.sent(event));
         break;
       case 'outcome':
         this.#outcome(event);
@@ -208,14 +210,11 @@ export class MessageChecker {
       case 'declared-lost':
         this.#declareLost(event);
         break;
+      case 'refused':
       case 'exempt':
-      case 'stored': {
-        const message = this.#store.messages.get(event.message);
-        if (message === undefined) break;
-        if (event.type === 'exempt') this.#losses.exempt(message, event.node);
-        else this.#losses.stored.set(message, event.node);
+      case 'stored':
+        this.#noted(event);
         break;
-      }
       default:
         this.#membershipChanged(event);
     }
@@ -363,6 +362,15 @@ export class MessageChecker {
     checkStates(event, difference, this.#facts, this.#anomalies);
   }
 
+  /** Records a fact about a message that only matters once the message is missing. */
+  #noted(event: EventOf<'refused' | 'exempt' | 'stored'>): void {
+    const message = this.#store.messages.get(event.message);
+    if (message === undefined) return;
+    if (event.type === 'refused') this.#facts.failedSends.refused(message, event);
+    else if (event.type === 'exempt') this.#losses.exempt(message, event.node);
+    else this.#losses.stored.set(message, event.node);
+  }
+
   #outcome(event: EventOf<'outcome'>): void {
     const { message: id, outcome, seq, atUs } = event;
     this.#removals.outcome(event);
@@ -384,9 +392,10 @@ export class MessageChecker {
     message.outcome = outcome;
     message.outcomeUs = atUs;
     message.wasUnknown ||= outcome === 'unknown';
-    message.mayFail ||= outcome === 'unknown' && this.faults.holds.wasActive(message.sentSeq, seq);
+    if (outcome === 'unknown') this.#facts.failedSends.gaveUp(message, event);
     if (outcome === 'acknowledged') {
       message.acknowledgedSeq = seq;
+      this.#clients.acknowledged.add(sender);
       this.#persistence.hasAcknowledgements = true;
       commit(message, { seq, atUs });
     }

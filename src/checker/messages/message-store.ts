@@ -15,7 +15,6 @@ export class MessageStore {
   readonly messages = new Map<MessageId, MessageRecord>();
   readonly changes = new Map<MessageId, Change>();
   readonly rooms = new Map<RoomId, Room>();
-  readonly oversized = new Map<MessageRecord, number>();
   readonly #lastSent = new Map<NodeId, MessageRecord>();
   readonly #options: MessageCheckerOptions;
   readonly #clients: Clients;
@@ -29,18 +28,18 @@ export class MessageStore {
     return getOrCreate(this.rooms, name, () => new Room(name, this.#options.isCompressed ?? true));
   }
 
-  sent(event: EventOf<'sent'>): void {
-    const { node, room: name, message: id, content, isProbe = false, oversizedBytes, seq, atUs } = event;
-    if (this.messages.has(id)) return;
+  sent(event: EventOf<'sent'>): MessageRecord {
+    const { node, room: name, message: id, content, isProbe = false, mayBeRefused = false, seq, atUs } = event;
+    const known = this.messages.get(id);
+    if (known !== undefined) return known;
     const room = this.room(name);
     const message = new MessageRecord(id, room);
     room.messages.push(message);
     this.messages.set(id, message);
     message.content = content;
     message.isProbe = isProbe;
-    message.mayFail = event.isUnderLoad === true;
-    if (oversizedBytes !== undefined) this.oversized.set(message, oversizedBytes);
-    if (node === undefined) return;
+    message.mayBeRefused = mayBeRefused;
+    if (node === undefined) return message;
     assert((room.messages.at(-2)?.sentSeq ?? -1) <= seq, 'messages are recorded in the order of sending');
     message.previousInOutbox = this.#lastSent.get(node);
     this.#lastSent.set(node, message);
@@ -55,9 +54,10 @@ export class MessageStore {
       message.previousOfSender = previous;
       message.firstOfSender = previous.firstOfSender;
     }
-    if (happensBefore !== undefined || !guarantees.order.includes('causal')) return;
+    if (happensBefore !== undefined || !guarantees.order.includes('causal')) return message;
     const receiver = room.receiverOf(node);
     setCauses(message, receiver ? takeCauses(receiver, this.#clients.crashSeqs.get(node) ?? -1) : []);
+    return message;
   }
 
   caused({ message, causes }: Causes): void {

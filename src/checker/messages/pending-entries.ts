@@ -9,7 +9,7 @@
  * The sender may keep its own entry, as a mark of a failed send.
  */
 import type { NodeId } from '../../contract/index.ts';
-import { blockerOf, type ExemptionReason, type Facts } from './exemptions.ts';
+import type { Facts } from './exemptions.ts';
 import type { ListCheck } from './lists.ts';
 import type { Accounts } from './losses.ts';
 import { type MessageRecord, nameOfMessage, never, type Receiver, type Room } from './records.ts';
@@ -27,9 +27,8 @@ export function checkPendingEntries(room: Room, lists: ListCheck, { stage, anoma
       const [message] = candidates;
       if (message === undefined || candidates.some(mayBeOwn)) continue;
       if (stage === 'pending' && message.declaredLostSeq !== never) continue;
-      const exemption = exemptionOf(message, node, facts);
-      if (exemption !== undefined) {
-        anomalies.exempt('still-pending', message, exemption);
+      if (facts.isOutsideModel?.(node, room.name)) {
+        anomalies.exempt('still-pending', message, 'outside-model');
         continue;
       }
       const describe = () => {
@@ -49,9 +48,4 @@ function messagesOf({ id, message }: Entry, { messages }: Room, { deliveries }: 
   const matching = messages.filter((each) => each.id.startsWith(id));
   const missing = matching.filter((each) => !deliveries.has(each));
   return missing.length > 0 ? missing : matching;
-}
-
-function exemptionOf(message: MessageRecord, node: NodeId, facts: Facts): ExemptionReason | undefined {
-  if (facts.oversized.has(message) || blockerOf(node, facts) !== undefined) return 'oversized';
-  return facts.isOutsideModel?.(node, message.room.name) ? 'outside-model' : undefined;
 }

@@ -42,6 +42,8 @@ export interface MessageCheckerOptions {
   readonly countsQueueing?: boolean;
   /** The last time at which a node had been at its capacity for longer than a deadline. */
   readonly lastOverloadUs?: (() => number) | undefined;
+  /** Whether a node has been at its stated capacity for a second without a break, at some time from `fromUs` on. */
+  readonly wasAtCapacitySince?: ((fromUs: number) => boolean) | undefined;
   /** Whether the client or the room depends on nodes that have suffered more faults than the fault model allows. */
   readonly isOutsideModel?: ((node: NodeId, room: RoomId) => boolean) | undefined;
   /**
@@ -106,8 +108,8 @@ export class MessageRecord {
    * Whether the sender has given up on the request. It may then take effect at any later time, like Jepsen's `info`.
    */
   wasUnknown = false;
-  /** Whether the send may fail without a fault: the message is part of a load, or its sender waited during a hold. */
-  mayFail = false;
+  /** Whether the message is part of a load, or has a size that the scenario does not state. */
+  mayBeRefused = false;
   /** The event at which the message was first acknowledged or delivered. */
   committedSeq: number;
   committedUs: number | undefined;

@@ -17,7 +17,6 @@ export function exemptionOfDuplicate(message: MessageRecord, seq: number, facts:
   const workers = receivers.filter((receiver) => !message.room.isProducer(receiver));
   const fault = faults.findCauseOfRepeat({ message, receivers: workers });
   if (fault !== undefined) return exemptionByFault('at-least-once', fault, message).reason;
-  if (holders.some((worker) => hasLostConnectionToSize(worker, message, facts))) return 'oversized';
   return listsAllFaults ? undefined : 'faults-unknown';
 }
 
@@ -28,14 +27,8 @@ export function ruleAgainstDuplicates({ guarantees }: Facts) {
 }
 
 /** Whether the worker has left, restarted or closed its connection, perhaps before it could acknowledge the job. */
-function hasQuit({ node, state, subscriptions }: Receiver, { sentSeq }: MessageRecord, { clients }: Facts): boolean {
-  if (state === 'leaving' || state === 'left' || clients.hasCrashedSince(node, sentSeq)) return true;
-  return subscriptions.some(({ isEndedByClient, endSeq }) => isEndedByClient && endSeq > sentSeq);
-}
-
-/** Whether an oversized message was sent during a subscription of the worker that has ended since the job was sent. */
-function hasLostConnectionToSize({ subscriptions }: Receiver, job: MessageRecord, { oversized }: Facts): boolean {
-  const ended = subscriptions.filter(({ endSeq }) => Number.isFinite(endSeq) && endSeq > job.sentSeq);
-  const sends = [...oversized.keys()].map(({ sentSeq }) => sentSeq);
-  return ended.some(({ startSeq, endSeq }) => sends.some((seq) => startSeq < seq && seq < endSeq));
+function hasQuit({ node, state, subscriptions }: Receiver, { sentSeq }: MessageRecord, facts: Facts): boolean {
+  if (state === 'leaving' || state === 'left' || facts.clients.hasCrashedSince(node, sentSeq)) return true;
+  const ended = subscriptions.filter(({ endSeq }) => endSeq > sentSeq);
+  return ended.some((each) => each.isEndedByClient || facts.failedSends.hasEnded(node, each));
 }

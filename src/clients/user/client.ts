@@ -6,12 +6,23 @@
 import { type ClientDefinition, changeKinds, type Incoming, Rejected } from './definition.ts';
 import { textOf } from './error-text.ts';
 import type { UserListener, UserRequests } from './requests.ts';
-import { type Change, establish, GivenUp, isChange, type Outgoing, type Session } from './session.ts';
+import {
+  type Change,
+  establish,
+  GivenUp,
+  isChange,
+  markFailed,
+  type Outgoing,
+  type Send,
+  type Session,
+} from './session.ts';
 import { listen, misused, type UserChannel } from './simulation.ts';
 import { hasMethod, isList, reportOfList, reportOfMessage } from './validation.ts';
 
 const disconnectedText = 'the client is disconnected';
 const defaultTimeoutMs = 5000;
+/** A send that fails within this time of its call is a refusal. */
+const refusalMs = 1000;
 /**
  * The bounds of the wait before a reconnect. The delay doubles after each connection attempt, up to half of
  * `maxDelayMs`. It returns to the minimum when the service answers, or when a connection lasts for `maxDelayMs`. Jitter
@@ -34,6 +45,8 @@ export interface Assignment {
   /** Another process may have a `setup`, so this process must wait for the `start` request. */
   readonly awaitsStart?: true;
 }
+
+type Broadcast = UserRequests['broadcast'] & { readonly isOversized?: boolean };
 
 export class Client<Connection, Cursor> {
   readonly #definition: ClientDefinition<Connection, Cursor>;
@@ -149,6 +162,7 @@ export class Client<Connection, Cursor> {
 
   async #connect(session: Session): Promise<Connection> {
     const lost = (reason?: unknown) => {
+      markFailed(session.sends);
       this.#fail(session, 'the connection', reason);
       this.#unsubscribe(session, session.subscribedRooms);
     };
@@ -199,8 +213,8 @@ export class Client<Connection, Cursor> {
       });
     }
     if (this.#definition.send !== undefined) {
-      this.#on('broadcast', ({ room, text }) => {
-        this.#outbox.push({ room, text, wasTried: false });
+      listen(this.#channel, 'broadcast', ({ room, text, isOversized = false }: Broadcast) => {
+        this.#outbox.push({ room, text, isOversized, wasTried: false });
         this.#wake();
       });
     }
@@ -233,12 +247,14 @@ export class Client<Connection, Cursor> {
   #send(session: Session, connection: Connection, message: Outgoing): void {
     const { room, text } = message;
     const id = text.replace(/ .*/s, '');
-    const answer = this.#ask(session, connection, 'send', { room, id, text });
+    const calledMs = performance.now();
+    const send: Send = { message, calledMs, answer: this.#ask(session, connection, 'send', { room, id, text }) };
     // A failed send ends the session at once, even if earlier sends of the pipeline have no answer yet.
-    answer.catch((error) => {
+    send.answer.catch((error) => {
+      markFailed([send]);
       if (this.#reconnects && !(error instanceof Rejected)) this.#fail(session, 'send', error);
     });
-    session.sends.push({ message, answer });
+    session.sends.push(send);
     if (session.sends.length === 1) void this.#awaitAnswers(session);
   }
 
@@ -280,28 +296,33 @@ export class Client<Connection, Cursor> {
         this.#channel.report({ type: 'acknowledged', text: message.text });
       } catch (error) {
         if (error instanceof GivenUp) givenUp = error;
-        this.#unacknowledged(session, message, error);
+        this.#unacknowledged(session, send, error);
       }
       session.sends.shift();
       this.#wake();
     }
   }
 
-  /** Handles a send that was rejected or has failed. `message` is the oldest of the session's sends. */
-  #unacknowledged(session: Session, message: Outgoing, error: unknown): void {
-    if (error instanceof Rejected) {
-      this.#delayMs = minDelayMs;
-      if (message.wasTried) this.#channel.report({ type: 'unknown', text: message.text, reason: error.message });
-      else this.#channel.report({ type: 'rejected', text: message.text, reason: error.message });
+  /** Handles a send that was rejected or has failed. It is the oldest of the session's sends. */
+  #unacknowledged(session: Session, { message, calledMs, failedMs }: Send, error: unknown): void {
+    const { text } = message;
+    const isRejected = error instanceof Rejected;
+    if (isRejected) this.#delayMs = minDelayMs;
+    else this.#fail(session, 'send', error);
+    const reason = isRejected ? error.message : textOf(error);
+    if (isRejected && !message.wasTried) {
+      this.#channel.report({ type: 'rejected', text, reason });
       return;
     }
-    this.#fail(session, 'send', error);
+    const isRefused = failedMs !== undefined && failedMs - calledMs <= refusalMs;
+    if (isRefused) this.#channel.report({ type: 'refused', text });
+    const isRetried = this.#definition.retry && !isRejected && !(isRefused && message.isOversized);
     message.wasTried = true;
-    if (this.#definition.retry) session.retries.push(message);
+    if (isRetried) session.retries.push(message);
     // A retry may arrive after a later send of the pipeline. Reporting `unknown` exempts the message from the check of
     // per-sender order. In a queue, it explains a repeated job. The retry can still report `acknowledged`.
-    if (!this.#definition.retry || session.sends.length > 1 || this.#assignment.isQueue)
-      this.#channel.report({ type: 'unknown', text: message.text, reason: textOf(error) });
+    if (!isRetried || session.sends.length > 1 || this.#assignment.isQueue)
+      this.#channel.report({ type: 'unknown', text, reason });
   }
 
   async #command(session: Session, connection: Connection, command: UserRequests['command']): Promise<void> {
@@ -318,6 +339,7 @@ export class Client<Connection, Cursor> {
     const { signal } = session.closing;
     const fail = (reason: unknown) => {
       if (session.removedRooms.has(room)) return;
+      markFailed(session.sends);
       this.#fail(session, 'receive', reason);
       this.#unsubscribe(session, [room]);
     };

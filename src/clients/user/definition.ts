@@ -161,7 +161,10 @@ export interface ClientDefinition<Connection, Cursor, Setup = unknown> {
    * cannot be combined with `retry` or `timeoutMs`. Default: true.
    */
   reconnect?: boolean | undefined;
-  /** Whether to retry a failed send on the next connection, until it is acknowledged or rejected. Default: false. */
+  /**
+   * Whether to retry a failed send on the next connection, until it is acknowledged or rejected. A message is not
+   * retried if the service refuses a size that the scenario does not state. Default: false.
+   */
   retry?: boolean | undefined;
   /**
    * Whether to call `send` for each message in order, without waiting for earlier acknowledgements. With

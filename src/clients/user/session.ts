@@ -28,6 +28,8 @@ export interface Session {
 export interface Outgoing {
   readonly room: string;
   readonly text: string;
+  /** True if the scenario does not state this size, so that the service may refuse it for good. */
+  readonly isOversized: boolean;
   /** True if an earlier attempt may have reached the service. */
   wasTried: boolean;
 }
@@ -40,9 +42,17 @@ export interface Change {
   readonly target: object;
 }
 
-interface Send {
+export interface Send {
   readonly message: Outgoing;
   readonly answer: Promise<unknown>;
+  readonly calledMs: number;
+  /** When the send or its connection first failed. */
+  failedMs?: number;
+}
+
+/** A closed connection is an answer too, even if the user's `send` goes on waiting until its timeout. */
+export function markFailed(sends: readonly Send[]): void {
+  for (const send of sends) send.failedMs ??= performance.now();
 }
 
 export function isChange(entry: Outgoing | Change | undefined): entry is Change {

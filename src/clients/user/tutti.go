@@ -18,6 +18,7 @@ import (
 const (
 	devicePath     = "/dev/tutti"
 	defaultTimeout = 5 * time.Second
+	refusalTime    = time.Second // A send that fails within this time of its call is a refusal.
 	// The delay between connections doubles until one works: the service answers, or it lasts for the longest delay.
 	// Jitter makes each wait up to twice as long, so that many users do not return in lockstep.
 	minDelay = 200 * time.Millisecond
@@ -64,7 +65,8 @@ type Client[C any] struct {
 	// NoReconnect is for a connection, such as an SDK, that reconnects, retries and times out by itself. Once Connect has
 	// succeeded, only a join or a leave calls it again, and only Close has a time limit.
 	NoReconnect bool
-	// Retry sends a message again until it is acknowledged or rejected.
+	// Retry sends a message again until it is acknowledged or rejected, unless the service refuses a size that the
+	// scenario does not state.
 	Retry bool
 	// Timeout limits each Connect, Send, change, Command and Close. The default is 5 seconds.
 	Timeout time.Duration
@@ -273,7 +275,7 @@ type session struct {
 	subscribedRooms  map[string]bool
 	establishedRooms map[string]bool // The rooms in which it has subscribed or received.
 	removedRooms     map[string]bool // The rooms from which another user removes this one.
-	sends            []send          // The sends whose outcome is not reported yet, oldest first.
+	sends            []*send         // The sends whose outcome is not reported yet, oldest first.
 	mayOverlap       bool            // The newest send is written, and is part of a pipeline.
 	retries          []outgoing      // The messages of failed sends, oldest first. The next session begins with them.
 }
@@ -290,13 +292,25 @@ func (s *session) establish(room string) bool {
 // An outgoing is a message, or a change.
 type outgoing struct {
 	Message
-	change   *request
-	wasTried bool // An earlier attempt may have reached the service.
+	change      *request
+	isOversized bool // The service may refuse the message for good, because of its size.
+	wasTried    bool // An earlier attempt may have reached the service.
 }
 
 type send struct {
 	outgoing
-	wait func() error
+	wait   func() error
+	called time.Time
+	failed time.Time // When the send or its connection first failed.
+}
+
+// markFailed needs the mutex. A closed connection is an answer too, even if Send goes on waiting until its timeout.
+func markFailed(sends ...*send) {
+	for _, each := range sends {
+		if each.failed.IsZero() {
+			each.failed = time.Now()
+		}
+	}
 }
 
 type delivery struct {
@@ -313,7 +327,7 @@ type request struct {
 	Change               int
 	Names                []string
 	Setup                json.RawMessage
-	IsOn                 bool
+	IsOn, IsOversized    bool
 	Arguments            map[string]any
 	assignment           // Name is also that of a command, or of the member to remove.
 }
@@ -353,7 +367,10 @@ func (r *runner[C]) run() {
 		login.Setup = r.process.setup
 		login.Lost = func(reason error) {
 			r.fail(s, "the connection", reason)
-			r.change(func() { r.unsubscribe(s, login.Rooms...) })
+			r.change(func() {
+				markFailed(s.sends...)
+				r.unsubscribe(s, login.Rooms...)
+			})
 		}
 		r.mutex.Unlock()
 		r.serve(ctx, s, login)
@@ -521,7 +538,7 @@ func (r *runner[C]) handle(next request) {
 	switch kind {
 	case "broadcast":
 		id, _, _ := strings.Cut(text, " ")
-		r.outbox = append(r.outbox, outgoing{Message: Message{Room: room, ID: id, Text: text}})
+		r.outbox = append(r.outbox, outgoing{Message: Message{Room: room, ID: id, Text: text}, isOversized: next.IsOversized})
 	case "edit", "delete", "kick":
 		r.outbox = append(r.outbox, outgoing{change: &next})
 	case "removed":
@@ -615,7 +632,7 @@ func (r *runner[C]) startSend(ctx context.Context, s *session, connection C) {
 	written := make(chan func() error, 1)
 	go func() { written <- r.write(ctx, s, connection, message.Message) }()
 	s.mayOverlap = false
-	s.sends = append(s.sends, send{message, func() error { return (<-written)() }})
+	s.sends = append(s.sends, &send{outgoing: message, wait: func() error { return (<-written)() }, called: time.Now()})
 	if len(s.sends) == 1 {
 		go r.awaitAnswers(ctx, s, s.sends[0])
 	}
@@ -635,7 +652,7 @@ func (r *runner[C]) write(ctx context.Context, s *session, connection C, message
 }
 
 // awaitAnswers awaits the answers in order. Once it has given up one, it gives up all sends of the session.
-func (r *runner[C]) awaitAnswers(ctx context.Context, s *session, oldest send) {
+func (r *runner[C]) awaitAnswers(ctx context.Context, s *session, oldest *send) {
 	var err error
 	for hasMore := true; hasMore; {
 		if !errors.Is(err, errGivenUp) {
@@ -645,7 +662,7 @@ func (r *runner[C]) awaitAnswers(ctx context.Context, s *session, oldest send) {
 			r.fail(s, "send", err)
 		}
 		r.change(func() {
-			r.reportOutcome(s, oldest.outgoing, err)
+			r.reportOutcome(s, oldest, err)
 			s.sends = s.sends[1:]
 			if hasMore = len(s.sends) > 0; hasMore {
 				oldest = s.sends[0]
@@ -655,21 +672,34 @@ func (r *runner[C]) awaitAnswers(ctx context.Context, s *session, oldest send) {
 }
 
 // reportOutcome needs the mutex. The message is the oldest of the session's sends.
-func (r *runner[C]) reportOutcome(s *session, message outgoing, err error) {
-	isAnswered := err == nil || errors.Is(err, ErrRejected)
-	if isAnswered {
+func (r *runner[C]) reportOutcome(s *session, message *send, err error) {
+	isRejected := errors.Is(err, ErrRejected)
+	if err == nil || isRejected {
 		r.delay = minDelay
-	} else if r.Retry {
-		s.retries = append(s.retries, outgoing{Message: message.Message, wasTried: true})
 	}
-	switch {
-	case err == nil:
+	if err == nil {
 		r.report(report{"type": "acknowledged", "text": message.Text})
-	case isAnswered && !message.wasTried:
+		return
+	}
+	if isRejected && !message.wasTried {
 		r.report(report{"type": "rejected", "text": message.Text, "reason": err.Error()})
+		return
+	}
+	if !errors.Is(err, errGivenUp) {
+		markFailed(message)
+	}
+	isRefused := !message.failed.IsZero() && message.failed.Sub(message.called) <= refusalTime
+	if isRefused {
+		r.report(report{"type": "refused", "text": message.Text})
+	}
+	isRetried := r.Retry && !isRejected && !(isRefused && message.isOversized)
+	message.wasTried = true
+	if isRetried {
+		s.retries = append(s.retries, message.outgoing)
+	}
 	// A retry may arrive after a later send. "unknown" exempts it from sender order, and "acknowledged" may still follow.
 	// In a queue, "unknown" also explains a repeated job.
-	case isAnswered || !r.Retry || len(s.sends) > 1 || r.assignment.IsQueue:
+	if !isRetried || len(s.sends) > 1 || r.assignment.IsQueue {
 		r.report(report{"type": "unknown", "text": message.Text, "reason": err.Error()})
 	}
 }
@@ -721,7 +751,10 @@ func (r *runner[C]) receive(ctx context.Context, s *session, connection C, room 
 	r.mutex.Unlock()
 	if err != nil && !isRemoved {
 		r.fail(s, "receive", err)
-		r.change(func() { r.unsubscribe(s, room) })
+		r.change(func() {
+			markFailed(s.sends...)
+			r.unsubscribe(s, room)
+		})
 	}
 }
 

@@ -24,6 +24,7 @@ _DEVICE = "/dev/tutti"
 _MIN_DELAY = 0.2
 _MAX_DELAY = 3.2
 _DEFAULT_TIMEOUT = 5.0
+_REFUSAL_TIME = 1.0  # A send that fails within this time of its call is a refusal.
 _SIGNATURES = (
     "connect(login), send(connection, message), edit(connection, message), delete(connection, deletion), "
     "kick(connection, removal), receive(connection, subscription) and command(connection, command)"
@@ -102,7 +103,8 @@ def run_client(
 
     `receive` runs once per room and connection. If it ends, or after an error or a timeout, the client closes the
     connection and connects again with a backoff. `close` defaults to `connection.close()`. With `retry`, a message is
-    sent again until it is acknowledged or rejected. `command(connection, command)` performs an operator's command, between
+    sent again until it is acknowledged or rejected, unless the service refuses a size that the scenario does not state.
+    `command(connection, command)` performs an operator's command, between
     two sends. `timeout` limits each `connect`, `send`, change, `command` and `close`, by default to 5 seconds.
 
     `setup(population)` creates accounts and rooms, and returns JSON. It runs once per run, before any login.
@@ -194,6 +196,21 @@ class _Call:
         return self._value
 
 
+class _Send:
+    """A call of `send` whose outcome is not reported yet."""
+
+    def __init__(self, session, write, connection, message):
+        self.message = message
+        self.is_refused = None  # Decided when the send or its connection first fails.
+        self._called = time.monotonic()
+        self.call = _Call(session, write, session, connection, message)
+
+    def mark_failed(self):
+        """A closed connection is an answer too, even if `send` goes on waiting until its timeout."""
+        if self.is_refused is None:
+            self.is_refused = time.monotonic() - self._called <= _REFUSAL_TIME
+
+
 class _Session:
     """One connection. An "ending" session starts no send, but reports deliveries until it is "abandoned", because the
     service may count them as done. Invariant: a session is abandoned before the next one reads the cursors."""
@@ -205,7 +222,7 @@ class _Session:
         self.established_rooms = set()  # The rooms in which it has subscribed or received.
         self.removed_rooms = set()  # The rooms from which another user removes this one.
         self.closed = threading.Event()
-        self.sends = collections.deque()  # The (message, call) whose outcome is not reported yet, oldest first.
+        self.sends = collections.deque()  # Each is a `_Send`, oldest first.
         self.may_overlap = False  # The newest send is written, and is part of a pipeline.
         self.retries = []  # The messages of failed sends, oldest first. The next session begins with them.
         self.is_broken = False
@@ -305,6 +322,7 @@ class _Client:
         self._outbox = collections.deque()
         self._commands = collections.deque()
         self._tried = set()  # An earlier attempt of these messages may have reached the service.
+        self._oversized = set()  # The service may refuse these messages for good, because of their size.
         self._held = None  # A list during the fault `slow-handler`, with the arguments of `_report_delivery`.
         self._delay = _MIN_DELAY
         self._is_online = True
@@ -406,9 +424,14 @@ class _Client:
             self._handle(**request)
             self._changed.notify_all()
 
-    def _handle(self, kind, room=None, text=None, name=None, arguments=None, isOn=None, change=None, id=None):
+    def _handle(
+        self, kind, room=None, text=None, name=None, arguments=None, isOn=None, change=None, id=None, isOversized=False
+    ):
         if kind == "broadcast":
-            self._outbox.append(Message(room, text.split(" ", 1)[0], text))
+            message = Message(room, text.split(" ", 1)[0], text)
+            self._outbox.append(message)
+            if isOversized:
+                self._oversized.add(message.id)
         elif kind in _TARGETS:
             fields = dict(room=room, id=id, text=text, name=name)
             target = _TARGETS[kind]._make(fields[field] for field in _TARGETS[kind]._fields)
@@ -451,7 +474,7 @@ class _Client:
             work = (self._commands or self._outbox).popleft()
             if isinstance(work, Message):
                 session.may_overlap = False
-                session.sends.append((work, _Call(session, self._write, session, connection, work)))
+                session.sends.append(_Send(session, self._write, connection, work))
                 self._changed.notify_all()
                 return True
         (self._perform if isinstance(work, Command) else self._change)(session, connection, work)
@@ -489,11 +512,11 @@ class _Client:
                 self._changed.wait_for(lambda: session.sends or session.state != "open")
                 if not session.sends:
                     return
-                message, call = session.sends[0]
+                send = session.sends[0]
             if not isinstance(error, _GivenUp):
-                error = self._error_of(session, call)
+                error = self._error_of(session, send.call)
             with self._changed:
-                self._report_outcome(session, message, error)
+                self._report_outcome(session, send, error)
                 session.sends.popleft()
                 self._changed.notify_all()
 
@@ -506,24 +529,32 @@ class _Client:
         except Exception as error:
             return error
 
-    def _report_outcome(self, session, message, error):
-        """`message` is the oldest of the session's sends."""
-        if error is None:
+    def _report_outcome(self, session, send, error):
+        """`send` is the oldest of the session's sends."""
+        message = send.message
+        is_rejected = isinstance(error, Rejected)
+        if error is None or is_rejected:
             self._delay = _MIN_DELAY
-            self._report(type="acknowledged", text=message.text)
-        elif isinstance(error, Rejected):
-            self._delay = _MIN_DELAY
-            outcome = "unknown" if message.id in self._tried else "rejected"
-            self._report(type=outcome, text=message.text, reason=str(error))
         else:
             self._fail(session, "send", error)
-            self._tried.add(message.id)
-            if self._definition.retry:
-                session.retries.append(message)
-            # A retry may arrive after a later send. `unknown` exempts it from sender order, and `acknowledged` may follow.
-            # In a queue, `unknown` also explains a repeated job.
-            if not self._definition.retry or len(session.sends) > 1 or self._assignment.get("isQueue"):
-                self._report(type="unknown", text=message.text, reason=_describe(error))
+        if error is None:
+            return self._report(type="acknowledged", text=message.text)
+        reason = str(error) if is_rejected else _describe(error)
+        if is_rejected and message.id not in self._tried:
+            return self._report(type="rejected", text=message.text, reason=reason)
+        if not isinstance(error, _GivenUp):
+            send.mark_failed()
+        if send.is_refused:
+            self._report(type="refused", text=message.text)
+        is_final = is_rejected or (send.is_refused and message.id in self._oversized)
+        is_retried = self._definition.retry and not is_final
+        self._tried.add(message.id)
+        if is_retried:
+            session.retries.append(message)
+        # A retry may arrive after a later send. `unknown` exempts it from sender order, and `acknowledged` may follow.
+        # In a queue, `unknown` also explains a repeated job.
+        if not is_retried or len(session.sends) > 1 or self._assignment.get("isQueue"):
+            self._report(type="unknown", text=message.text, reason=reason)
 
     def _perform(self, session, connection, command):
         try:
@@ -609,6 +640,9 @@ class _Client:
             if session.state == "open":
                 self._print(f"{step} failed: {description}")
                 self._report(type="failed", step=step, reason=description)
+            if step in ("the connection", "receive"):
+                for send in session.sends:
+                    send.mark_failed()
             self._unsubscribe(session, lost_rooms)
             if self._definition.reconnect:
                 self._end(session)

@@ -72,7 +72,7 @@ const reportSchema = z.discriminatedUnion('type', [
     outcome: z.enum(['acknowledged', 'rejected', 'unknown']),
     reason: optional(text),
   }),
-  z.strictObject({ type: z.enum(['acknowledged', 'rejected', 'unknown']), text, reason: optional(text) }),
+  z.strictObject({ type: z.enum(['acknowledged', 'rejected', 'unknown', 'refused']), text, reason: optional(text) }),
   z.strictObject({ type: z.enum(['subscribed', 'unsubscribed', 'reloaded']), room: text }),
   z.strictObject({
     type: z.literal('returned'),

@@ -78,12 +78,12 @@ export class UserAdapter {
   request(operation: Operation, observe: Observer): UserRequest | undefined {
     switch (operation.kind) {
       case 'broadcast': {
-        const { room, message } = operation;
+        const { room, message, isOversized } = operation;
         observe.broadcast(room, message.id);
         this.#roomOf.set(message.id, room);
         const text = decoder.decode(message.bytes);
         this.#sentTexts.add(text);
-        return { kind: 'broadcast', room, text };
+        return { kind: 'broadcast', room, text, ...(isOversized && { isOversized }) };
       }
       case 'read':
         if (this.#finalDeliveries !== undefined && !this.#diagnostics.handledRequests.has('read')) {
@@ -140,10 +140,13 @@ export class UserAdapter {
         break;
       case 'acknowledged':
       case 'rejected':
+      case 'refused':
       case 'unknown': {
         const messageId = messageIdOf(encoder.encode(report.text));
         const room = this.#roomOf.get(messageId);
-        if (room !== undefined) observe.outcome(room, messageId, report.type, report.reason);
+        if (room === undefined) break;
+        if (report.type === 'refused') observe.refused(room, messageId);
+        else observe.outcome(room, messageId, report.type, report.reason);
         break;
       }
       case 'changed':

@@ -29,7 +29,8 @@ type Action =
   | { readonly kind: 'setup'; readonly names: readonly string[]; readonly rooms: readonly string[] }
   | { readonly kind: 'start'; readonly setup: unknown }
   | ({ readonly kind: 'login' } & ClientAssignment)
-  | { readonly kind: 'broadcast'; readonly room: string; readonly text: string }
+  /** With `isOversized`, the service may refuse the message because of its size, so a refusal is not retried. */
+  | { readonly kind: 'broadcast'; readonly room: string; readonly text: string; readonly isOversized?: true }
   /** `removed`: another client is asked to kick this one. */
   | { readonly kind: 'join' | 'leave' | 'removed'; readonly room: string }
   /** `change` is the number for the report `changed`. */
@@ -96,8 +97,9 @@ type Report =
   /** Another document is in front of a page's user. Its list is empty, like that of a new process. */
   | { readonly type: 'reloaded'; readonly room: string }
   | ({ readonly type: 'shows'; readonly room: string } & ReportedList)
+  /** `refused`: the send has failed within a second of its call. An outcome or a retry follows. */
   | {
-      readonly type: 'acknowledged' | 'rejected' | 'unknown';
+      readonly type: 'acknowledged' | 'rejected' | 'unknown' | 'refused';
       readonly text: string;
       readonly reason?: string | undefined;
     }

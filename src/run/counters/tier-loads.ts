@@ -1,10 +1,11 @@
 /**
  * Measures the load of each tier, role or program over time: the utilisation of its busiest node if it has a capacity,
- * and otherwise its packets. A node needs a few numbers, whatever the length of the run.
+ * and otherwise its packets. A node needs a few numbers, whatever the length of the run. The time from a probe to the
+ * workload's next operation is left out, because its traffic is tutti's own.
  */
 import { groupBy } from '../../base/lists.ts';
 import { groupOf } from '../../contract/groups.ts';
-import type { NodeId } from '../../contract/index.ts';
+import type { NodeId, Operation, Property } from '../../contract/index.ts';
 import type { BusyTimeListener, SimNode, Simulator } from '../../simulator/index.ts';
 import type { BusiestNode, LoadSeries } from '../result.ts';
 import { TimeBuckets } from './time-buckets.ts';
@@ -16,7 +17,7 @@ const firstStepUs = 125_000;
 /** A bucket has one number for each tier. */
 type TierBuckets = TimeBuckets<number[]>;
 
-export class TierLoads {
+export class TierLoads implements Property {
   readonly #tiers: readonly (readonly [SimNode, ...SimNode[]])[];
   /** By node id. The fresh clients of the final reads count for no tier, so they get the index after the last. */
   readonly #tierIndexes: Uint32Array;
@@ -26,8 +27,12 @@ export class TierLoads {
   /** The same in a second. A long run reports these, because nearly all of its buckets contain a short burst. */
   readonly #secondPeaks: TierBuckets;
   readonly #meters: NodeMeter[] = [];
+  readonly #clock: Pick<Simulator, 'nowUs'>;
+  #isProbing = false;
 
-  constructor({ nodes, participants }: Pick<Simulator, 'nodes' | 'participants'>) {
+  constructor(simulator: Pick<Simulator, 'nodes' | 'participants' | 'nowUs'>) {
+    const { nodes, participants } = simulator;
+    this.#clock = simulator;
     this.#tiers = groupBy(participants, ({ spec }) => groupOf(spec));
     const { length } = this.#tiers;
     this.#tierIndexes = new Uint32Array(nodes.length).fill(length);
@@ -39,8 +44,18 @@ export class TierLoads {
     });
   }
 
+  requested(_node: NodeId, operation: Operation): void {
+    const isProbe = operation.kind === 'broadcast' && operation.isProbe === true;
+    if (isProbe === this.#isProbing || operation.kind === 'read') return;
+    this.#isProbing = isProbe;
+    for (const meter of this.#meters) {
+      meter.node.capacity?.reportBusyTime(this.#clock.nowUs);
+      meter.node.watchBusyTime(isProbe ? undefined : meter);
+    }
+  }
+
   onSend(from: NodeId, to: NodeId, nowUs: number): void {
-    if (from === to) return;
+    if (from === to || this.#isProbing) return;
     const counts = this.#packets.at(nowUs);
     const sender = this.#tierIndexes[from] ?? 0;
     const receiver = this.#tierIndexes[to] ?? 0;

@@ -155,6 +155,8 @@ function eventAt(recording: Recording, seq: number): HistoryEvent {
     case 'rejected':
     case 'unknown':
       return { type: 'outcome', message: message(), outcome: type, seq, atUs };
+    case 'refused':
+      return { type, message: message(), seq, atUs };
     case 'restarted': // `durable`: the client still knows which messages it has delivered.
       return { type, node, isDurable: recording.detailsOf<typeof type>(seq).durable, seq, atUs };
     case 'fault': // `scope` is what the fault hits, such as a client or the network.
@@ -199,7 +201,7 @@ function eventAt(recording: Recording, seq: number): HistoryEvent {
 }
 
 function marksOf(recording: Recording, seq: number) {
-  return { isProbe: recording.isProbe(seq), isUnderLoad: recording.isUnderLoad(seq) };
+  return { isProbe: recording.isProbe(seq), mayBeRefused: recording.isUnderLoad(seq) };
 }
 
 function faultOf(recording: Recording, seq: number) {

@@ -49,7 +49,7 @@ function lineOf(event: HistoryEvent, nameOf: ExportedRun['nameOf']): WrittenLine
         room: event.room,
         ...idAndBodyOf(event),
         probe: event.isProbe,
-        underLoad: event.isUnderLoad,
+        underLoad: event.mayBeRefused,
       };
     case 'applied':
       return { event: event.type, node: nameOf(event.node), room: event.room, ...idAndBodyOf(event) };
@@ -89,6 +89,8 @@ function lineOf(event: HistoryEvent, nameOf: ExportedRun['nameOf']): WrittenLine
       return { event: event.type, node: nameOf(event.node), room: event.room, peer: nameOf(event.peer) };
     case 'outcome':
       return { event: event.outcome, message: event.message };
+    case 'refused':
+      return { event: event.type, message: event.message };
     case 'restarted': // `durable`: the client still knows which messages it has delivered.
       return { event: event.type, node: nameOf(event.node), durable: event.isDurable };
     case 'fault': // `scope` is what the fault hits, such as a server or the network.

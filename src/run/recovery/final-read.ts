@@ -64,12 +64,18 @@ export class FinalRead implements Property {
 
   /** Stops waiting. Returns the symptom of an unanswered read, unless damage beyond the fault model explains it. */
   giveUp(): Symptom | undefined {
-    const { simulator, requests, checker } = this.#context;
     const pending = new Set(this.#awaited());
-    for (const { read, node, room } of this.#pending.values()) {
-      if (pending.has(read) && read >= firstReadNumber) checker.history.add({ type: 'read-failed', node, room });
+    const symptom = this.#symptomOf(pending);
+    for (const { read, node, room } of symptom === undefined ? [] : this.#pending.values()) {
+      if (pending.has(read) && read >= firstReadNumber)
+        this.#context.checker.history.add({ type: 'read-failed', node, room });
     }
     this.#pending.clear();
+    return symptom;
+  }
+
+  #symptomOf(pending: ReadonlySet<number>): Symptom | undefined {
+    const { simulator, requests, checker } = this.#context;
     // A client may run its reads one after another. So if one of its reads is exempt, because storage has more damage
     // than the protocol claims to tolerate, all its later reads are exempt too.
     const blockedReaders = new Set<NodeId>();

@@ -13,8 +13,11 @@ import { messageBody, usualBodyBytes } from '../workload/body.ts';
 import type { Requests } from '../workload/requests.ts';
 import { describeStall, type RecoveryContext } from './context.ts';
 
-/** The delay before the first probe message, and between two probes in a room, so that they do not race. */
+/** The delay before the first probe message, and between two probes, so that they neither race nor are a load. */
 export const probeGapUs = 20_000;
+
+/** A round of more probes than fit into this time sends them faster. */
+const maxRoundUs = 5_000_000;
 
 const firstBackoffUs = 1_000_000;
 
@@ -83,9 +86,7 @@ function probedMembersOf(room: Readonly<Room>, context: ProbeContext): readonly 
   // Leave out clients that may not be in the room, because a fault may have dropped their join request. Clients that
   // declare themselves receivers stay in, because they are known to retry the join.
   const mayBeOutside = (member: Receiver) => !isDeclaredReceiver(member, context) && queries.mayHaveLostJoin(member);
-  const blocked = queries.blockedClients;
   return room.clients
-    .filter((node) => !blocked.includes(node))
     .map((node) => defined(room.receiverOf(node), 'the receiver'))
     .filter((member) => member.state === 'member' && !mayBeOutside(member));
 }
@@ -138,14 +139,16 @@ export class Probes {
     if (!isDue) return;
     this.#wasLastRound = isLast;
     const round = this.#beginRound();
-    this.#nextRoundUs = simulator.nowUs + Math.min(firstBackoffUs * 2 ** (round.nth - 1), Math.floor(limitUs / 8));
-    if (round.nth === 1) for (const probed of this.#rooms) this.#tryBlockedSenders(probed, round);
-    for (const { probed, probers, cannotSend, cannotReceive, unacknowledged } of this.#waiting()) {
+    const due = this.#waiting().flatMap(({ probed, probers, cannotSend, cannotReceive, unacknowledged }) => {
       const senders = cannotReceive.length > 0 ? probers : [...cannotSend, ...unacknowledged];
-      for (const [index, { node }] of senders.entries()) {
-        simulator.schedule(simulator.nowUs + (index + 1) * probeGapUs, () => this.#sendIfDue(probed, node, round));
-      }
-    }
+      return senders.map(({ node }, turn) => ({ probed, node, turn }));
+    });
+    const gapUs = Math.min(probeGapUs, Math.floor(maxRoundUs / Math.max(1, due.length)));
+    // The rooms take turns, so that the probes of one room are far apart.
+    for (const [index, { probed, node }] of due.sort((one, other) => one.turn - other.turn).entries())
+      simulator.schedule(simulator.nowUs + (index + 1) * gapUs, () => this.#sendIfDue(probed, node, round));
+    const backoffUs = Math.min(firstBackoffUs * 2 ** (round.nth - 1), Math.floor(limitUs / 8));
+    this.#nextRoundUs = simulator.nowUs + Math.max(backoffUs, (due.length + 1) * gapUs);
   }
 
   /**
@@ -162,16 +165,6 @@ export class Probes {
     const place = clients.indexOf(node);
     // A fresh client of the final reads is not one of `clients`.
     return place < 0 ? numbers.reserve() : firstNumber + this.#rooms.indexOf(probed) * clients.length + place;
-  }
-
-  /**
-   * Blocked clients normally send no probe messages. But if a room has no other sender, they send one each, because
-   * nobody else can show that the room works. The recovery does not wait for these probes.
-   */
-  #tryBlockedSenders(probed: ProbedRoom, round: Round): void {
-    if (probed.probers.length > 0) return;
-    const blocked = new Set(this.#context.checker.messages.queries.blockedClients);
-    for (const node of blocked) if (probed.room.senders.has(node)) this.#sendOne(probed, node, round);
   }
 
   /** Cancels the probe messages that are scheduled but not sent yet. */
@@ -261,9 +254,12 @@ export class Probes {
     const isAccepted = (probe: MessageRecord) =>
       probe.committedSeq !== never || (members.length === 1 && probe.hasLateEcho);
     const probers = probed.probers.filter(mustWork);
-    const cannotSend = probers.filter(
-      ({ node }) => !probes.some((probe) => probe.sender === node && isAccepted(probe)),
-    );
+    // A failed probe is a doubt until a later one arrives, even if an earlier one did.
+    const isDecisive = (probe: MessageRecord) => isAccepted(probe) || probe.outcome === 'unknown';
+    const cannotSend = probers.filter(({ node }) => {
+      const latest = probes.findLast((probe) => probe.sender === node && isDecisive(probe));
+      return latest === undefined || !isAccepted(latest);
+    });
     const working = probers.filter((prober) => !cannotSend.includes(prober));
     const cannotReceive = probers.length === 0 ? [] : this.#findCannotReceive(probed, working).filter(mustWork);
     const unacknowledged = working.filter((prober) => this.#awaitsAcknowledgement(probed, prober));

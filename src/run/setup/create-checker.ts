@@ -46,7 +46,7 @@ export interface CheckerWithReaders {
 }
 
 export interface CheckerHooks extends Pick<CheckerOptions, 'onLatency' | 'onEvent' | 'endsRun' | 'isCompressed'> {
-  readonly clock: Pick<CheckerOptions['facts'], 'nowUs' | 'event' | 'lastOverloadUs'>;
+  readonly clock: Pick<CheckerOptions['facts'], 'nowUs' | 'event' | 'lastOverloadUs' | 'wasAtCapacitySince'>;
 }
 
 /** Buffers contract violations until the checker exists. */
@@ -98,7 +98,6 @@ export function createChecker(
       guarantees: scenario.guarantees,
       model: scenario.model,
       mayAllRestart: mayAllRestart(scenario, layout),
-      maxGuaranteedBytes: scenario.workload.maxGuaranteedBytes,
       observes: observationsOf(system),
       hasFixedMembers: system.hasFixedMembers,
       hasConsecutivePositions: system.positions !== 'sparse',
@@ -106,6 +105,7 @@ export function createChecker(
       event: clock.event,
       hasCapacities: scenario.topology.capacity !== undefined,
       lastOverloadUs: clock.lastOverloadUs,
+      wasAtCapacitySince: clock.wasAtCapacitySince,
     },
     hasLatencyLimit: scenario.deadlines.hasDeliveryDeadline === true,
     recoveryLimitUs: scenario.heal.withinUs,

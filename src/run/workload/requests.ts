@@ -18,6 +18,7 @@ export class Requests {
   readonly performed: TimedOperation[] = [];
   readonly #simulator: Simulator;
   readonly #devicesOf: DevicesOf;
+  readonly #maxGuaranteedBytes: number;
   /**
    * The messages that can be edited or deleted: sent, and not deleted yet. A planned message may never be sent, because
    * of a crash or shrinking.
@@ -26,7 +27,8 @@ export class Requests {
   /** For each paused node, the operator commands that wait until it resumes. */
   readonly #waitingCommands = new Map<NodeId, Operation[]>();
 
-  constructor(simulator: Simulator, devicesOf: DevicesOf) {
+  constructor(simulator: Simulator, devicesOf: DevicesOf, maxGuaranteedBytes = Number.POSITIVE_INFINITY) {
+    this.#maxGuaranteedBytes = maxGuaranteedBytes;
     this.#simulator = simulator;
     this.#devicesOf = devicesOf;
   }
@@ -36,11 +38,18 @@ export class Requests {
     const timed = { atUs: this.#simulator.nowUs, node, operation };
     this.all.push(timed);
     if ('messageId' in operation && !this.#changeable.has(operation.messageId)) return false;
-    if (!this.#pass(node, operation)) return false;
+    if (!this.#pass(node, this.#withSizeMark(operation))) return false;
     this.performed.push(timed);
     if (operation.kind === 'broadcast') this.#changeable.add(operation.message.id);
     if (operation.kind === 'delete') this.#changeable.delete(operation.messageId);
     return true;
+  }
+
+  /** The bytes of a message are its id, a space, and its body. */
+  #withSizeMark(operation: Operation): Operation {
+    if (operation.kind !== 'broadcast' || operation.isProbe) return operation;
+    const { id, bytes } = operation.message;
+    return bytes.length - id.length - 1 > this.#maxGuaranteedBytes ? { ...operation, isOversized: true } : operation;
   }
 
   /**

@@ -100,7 +100,7 @@ export class SimNode {
   }
 
   /** Works before and after the capacity has come into effect. */
-  watchBusyTime(listener: BusyTimeListener): void {
+  watchBusyTime(listener: BusyTimeListener | undefined): void {
     this.#busyTimeListener = listener;
     if (this.capacity !== undefined) this.capacity.busyTimeListener = listener;
   }

@@ -6,6 +6,9 @@ export interface BusyTimeListener {
   wasBusy(fromUs: number, toUs: number): void;
 }
 
+/** A shorter busy period is an ordinary burst. */
+const longBusyUs = 1_000_000;
+
 /** A FIFO of events that a paused or slow node cannot handle yet. It is stopped, or serves one event at a time. */
 export class ServiceQueue {
   isStopped = false;
@@ -15,6 +18,8 @@ export class ServiceQueue {
   readyUs = 0;
   /** The time of the scheduled wake-up callback; -1 if there is none. */
   wakeUs = -1;
+  /** The end of the latest busy period of at least a second; -1 if there was none. */
+  longBusyUntilUs = -1;
   busyTimeListener: BusyTimeListener | undefined;
   /** Two integers per event, from `#next` on: `kindAndNode` and `slot`. */
   #waiting: number[] = [];
@@ -80,6 +85,7 @@ export class ServiceQueue {
       this.#busySinceUs = nowUs;
     }
     this.readyUs = Math.max(this.readyUs, nowUs) + this.costUs;
+    if (this.readyUs - this.#busySinceUs >= longBusyUs) this.longBusyUntilUs = this.readyUs;
   }
 
   /** Drops the work that was charged for the time after now, as a crash does. */

@@ -145,6 +145,28 @@ function suite(command: object): void {
     });
   });
 
+  describe('messages above the guaranteed size', () => {
+    const large = { at: '100ms', client: 'c1', broadcast: 'general', size: '2kB' };
+    const keys = {
+      workload: { 'guaranteed-size': '200B' },
+      // The last ones wait in the outbox for seconds, while the client reconnects after each refusal.
+      operations: [
+        { ...large, count: 6 },
+        { ...large, size: '20B' },
+      ],
+    };
+
+    it.each(['', 'retry', 'retry pipeline'])('may be refused, and are not retried: %s', (traits) => {
+      const result = run(command, `refuses-large ${traits}`, keys);
+      expect(outcomeOf(result)).toBe('passed');
+      expect(result.counts.exempted).toEqual([{ kind: 'lost', reason: 'refused', count: 6 }]);
+    });
+
+    it('must get their answer in time', () => {
+      expect(outcomeOf(run(command, 'refuses-large slowly', keys))).toBe('send-failed');
+    });
+  });
+
   it('leaves the outcome unknown if only a retry is rejected', () => {
     const result = run(command, 'retry rejects-retry callback');
     expect(outcomeOf(result)).toBe('passed');

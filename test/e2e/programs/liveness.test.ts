@@ -31,7 +31,6 @@ function factsOf(server: object, keys: object = {}) {
       .map(({ kind }) => kind)
       .sort(),
     stuck: phases.stuck?.details.cause,
-    oversized: checker.messages.queries.unchecked()[0]?.reason,
   };
 }
 
@@ -82,7 +81,7 @@ it('the ledger has the probes that an unsubscribed client misses', () => {
   const server = making({ '': 'rejects-listeners' }, { OUTAGE_S: '999' });
   const { stuck, ledger } = factsOf(server, { faults: [{ at: '5s', crash: 'server', restart: '100ms' }] });
   expect(stuck).toBe('not-resubscribed');
-  expect(ledger.undecidedAcknowledged).toContainEqual(expect.objectContaining({ message: 'c1-5' }));
+  expect(ledger.undecidedLosses).toContainEqual(expect.objectContaining({ message: 'c1-5' }));
 });
 
 describe('a message above the guaranteed size', () => {
@@ -92,25 +91,25 @@ describe('a message above the guaranteed size', () => {
     broadcast: 'general',
     size: `${size}B`,
   }));
-  const meeting = (mistake: string, others: object = {}) =>
-    factsOf(making({ '.{1000}': mistake, ...others }), { operations, workload: { 'guaranteed-size': '200B' } });
+  const meeting = (mistake: string) =>
+    factsOf(making({ '.{1000}': mistake }), { operations, workload: { 'guaranteed-size': '200B' } });
 
-  it.each(['ignores', 'kicks'])('is no finding if the server %s', (mistake) => {
-    const facts = meeting(mistake);
-    expect(facts).toMatchObject({ kinds: [], stuck: undefined, ledger: { undecidedAcknowledged: [] } });
-    expect(facts.oversized).toMatch(/^a message of 30\d\d bytes/);
+  it('may be refused', () => {
+    const { kinds, stuck, exempted } = meeting('fails');
+    expect([kinds, stuck]).toEqual([[], undefined]);
+    expect(exempted).toContainEqual({ kind: 'lost', reason: 'refused', count: 1 });
   });
 
-  it('is no exemption if other clients cannot send', () => {
+  it('must get an answer', () => {
+    expect(meeting('ignores').kinds).toEqual(['send-failed']);
+  });
+
+  it('is no exemption if the server stops', () => {
     expect(meeting('dies').stuck).toBe('probe-unaccepted');
   });
 
-  it("does not exempt the loss of another client's probe", () => {
-    expect(meeting('ignores', { '^c2-5 ': 'drops' }).kinds).toEqual(['lost']);
-  });
-
-  it('must arrive once it is acknowledged', () => {
-    expect(meeting('drops')).toMatchObject({ kinds: ['lost'], oversized: undefined });
+  it.each(['drops', 'kicks'])('must arrive once it is acknowledged, also if the server %s', (mistake) => {
+    expect(meeting(mistake).kinds).toEqual(['lost']);
   });
 });
 

@@ -57,6 +57,14 @@ it('does not call a message lost while disks have it', () => {
   expect(findingsOf(`${stored}; healed; overdue`)).toMatchObject([{ kind: 'not-delivered', messageId: 'a' }]);
 });
 
+it('does not call a message lost while a replica has had it since its last restart', () => {
+  const applied = 'c1 broadcasts a; s1 applies a at 1; c1 learns a acknowledged';
+  const kindsAfter = (events: string) => findingsOf(`${applied}; ${events}healed; overdue`).map(({ kind }) => kind);
+  expect(kindsAfter('')).toContain('not-delivered');
+  expect(kindsAfter('s1 crashes; s1 boots; s1 restores 1; ')).toContain('not-delivered');
+  expect(kindsAfter('s1 crashes; s1 boots; ')).toContain('lost');
+});
+
 it("gives no kind to a user's check with a common name", () => {
   const cache: PropertyFactory = {
     name: 'cache',

@@ -1,11 +1,14 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
+import type { ExemptionReason } from '../../../src/checker/index.ts';
+import type { FindingKind } from '../../../src/contract/index.ts';
 import { exitCodeOf } from '../../../src/judge/exit-codes.ts';
 import { type Finding, type Judgement, merge, questionKinds, waive } from '../../../src/judge/index.ts';
 import type { RunResult } from '../../../src/run/index.ts';
 import { expectSchema } from '../../../src/scenario/expect.ts';
 import { reportOf, searchOf } from '../../support/exploration-results.ts';
 import {
+  countsWith,
   identityOf,
   resultWith,
   stuckFor,
@@ -65,6 +68,9 @@ const duplicated: Finding = {
 const stuck: Finding = { ...place, ...identityOf('stuck'), kind: 'stuck', property: 'liveness' };
 const atLimit = { limit: { key: 'events', description: 'the limit of 500 events was reached' } } as const;
 const unread = { finalReads: { isHistoryUnchecked: true } as RunResult['finalReads'] };
+const exemptedAs = (kind: FindingKind, reason: ExemptionReason) => ({
+  counts: countsWith({ exempted: [{ kind, reason, count: 1 }] }),
+});
 
 it.each<[string, unknown, Partial<RunResult>, number]>([
   ['nothing is wrong', 'passed', {}, 0],
@@ -74,12 +80,8 @@ it.each<[string, unknown, Partial<RunResult>, number]>([
   ['an undecided message', 'passed', undecidedFor(), 3],
   ['an unread history', 'passed', unread, 3],
   ['no delivery', 'passed', withoutDeliveries, 3],
-  [
-    'an unanswered size that is not claimed',
-    'passed',
-    { unchecked: [{ reason: 'no answer', remedy: 'state it', mayHideFinding: false }] },
-    3,
-  ],
+  ['an undecided duplicate', 'passed', exemptedAs('duplicated', 'own-exit'), 3],
+  ['a tolerated duplicate', 'passed', exemptedAs('duplicated', 'at-least-once'), 0],
   ['the expected finding', 'lost', { findings: [lost] }, 0],
   [
     'findings that are expected by kind and by property',

@@ -305,7 +305,7 @@ describe('a fault', () => {
     ['{ every: 1s, crash: it }', '4:25: "it" means the node of the event in `after`, but this fault has no `after`'],
     [
       '{ after: { observed: becomeLeader }, crash: it }',
-      '4:26: expected broadcast, outcome, delivered, listed, resumed, truncated, connected, disconnected, subscribed, unsubscribed, readStarted, readReturned, applied, restored, memberJoined, memberLeft, becameLeader, recoveryEnded or custom, found "becomeLeader"; did you mean "becameLeader"?',
+      '4:26: expected broadcast, outcome, refused, delivered, listed, resumed, truncated, connected, disconnected, subscribed, unsubscribed, readStarted, readReturned, applied, restored, memberJoined, memberLeft, becameLeader, recoveryEnded or custom, found "becomeLeader"; did you mean "becameLeader"?',
     ],
     ['{ after: becameLeader, crash: it }', '4:14: expected an event, found "becameLeader"'],
     [

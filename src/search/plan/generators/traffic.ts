@@ -89,8 +89,7 @@ const refusalPatienceUs = 10_000_000;
  */
 function sendSizes({ script, system }: Context, sizes: readonly number[]): void {
   script.triesSizes = true;
-  // Give this test a run of its own. A client may retry an oversized message forever, and the checker tolerates the
-  // resulting failures, so it could miss bugs in other tests of the same run.
+  // The guaranteed size holds for a whole run, so it would excuse refusals in other tests of that run.
   if (!system.stated.size) script.placeInRun = 'alone';
   script.talk(system.oneSender, { sizeBytes: itemAt(sizes, 0) });
   for (const sizeBytes of sizes.slice(1)) {

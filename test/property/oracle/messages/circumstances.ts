@@ -110,13 +110,18 @@ export const circumstances: Readonly<Record<string, (scene: Scene) => Events>> =
       event.type === 'sent' && from <= index && index <= until ? { ...event, isProbe: true } : event,
     );
   },
-  oversized(scene) {
-    const { events, setting, choices } = scene;
-    // Only a simulated run has oversized messages, and it has times.
-    if (!setting.hasTimes) return events;
-    const last = choices.once(2) ? sendIndexOf(scene) : near(scene);
-    const large = events.findLast(({ type }, index) => type === 'sent' && index <= last);
-    return events.map((event) => (event === large ? { ...event, oversizedBytes: 1e6 } : event));
+  'refused send'(scene) {
+    const { target, choices } = scene;
+    const node = choices.once(2) ? target.node : 1 + choices.below(3);
+    const send = { type: 'sent', node, room, message: 'large', content: 'as sent', mayBeRefused: true } as const;
+    const reconnect = (['unsubscribed', 'subscribed'] as const).map((type) => ({ type, node, room }));
+    const failure: HistoryFact[] = [
+      ...(choices.once(2) ? [{ type: 'refused', message: 'large' } as const] : []),
+      { type: 'outcome', message: 'large', outcome: 'unknown' },
+    ];
+    const index = near(scene);
+    const failed = insert(scene.events, Math.max(index, near(scene)), failure);
+    return insert(failed, index, [send, ...(choices.once(2) ? reconnect : [])]);
   },
   stuck(scene) {
     const { node } = scene.target;
@@ -128,7 +133,7 @@ export const circumstances: Readonly<Record<string, (scene: Scene) => Events>> =
   'no members': ({ events, choices }) =>
     choices.once(4) ? events.filter(({ type }) => ['sent', 'outcome', 'fault', 'recovered'].includes(type)) : events,
   load: ({ events, choices }) =>
-    events.map((event) => (event.type === 'sent' && !choices.once(3) ? { ...event, isUnderLoad: true } : event)),
+    events.map((event) => (event.type === 'sent' && !choices.once(3) ? { ...event, mayBeRefused: true } : event)),
   holds: (scene) => withHold({ ...scene, events: withHold(scene) }),
 };
 

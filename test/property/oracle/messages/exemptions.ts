@@ -28,7 +28,7 @@ export interface Exemption {
 }
 
 export function exemptionsOfMiss(view: View, miss: Miss): readonly Exemption[] {
-  return [ofMembership, ofGuarantees, ofSubscription, ofFailedSend, ofContention, ofSize, ofUnknowns].flatMap((rules) =>
+  return [ofMembership, ofGuarantees, ofSubscription, ofFailedSend, ofExcusedFailure, ofUnknowns].flatMap((rules) =>
     rules(view, miss),
   );
 }
@@ -39,7 +39,7 @@ function when(applies: boolean, reason: ExemptionReason): readonly Exemption[] {
 
 export function byFaults(view: View, message: Message, reason: ExemptionReason, faults: readonly Fault[]) {
   return faults.map((fault): Exemption => {
-    if (isOwnExit(view, fault)) return { reason: 'own-exit' };
+    if (isOwnExit(view, fault) && message.isAccepted) return { reason: 'own-exit' };
     if (!view.setting.hasTimes && fault.until.seq < message.seq) return { reason: 'no-times' };
     return { reason, from: fault.from };
   });
@@ -141,11 +141,11 @@ function ofSubscription(view: View, miss: Miss): readonly Exemption[] {
     const isInTime = until.atUs <= deadlineOf(view, message);
     const isOfClient = ['left', 'joined', 'restarted'].includes(until.type);
     const hasLeft = to === 'subscribed' || (isInTime && isOfClient);
-    const isContended =
-      message.isUnderLoad || [until, ...failuresOf(message)].some((at) => isHeldBy(view, message, at));
-    const reason = isContended ? 'reconnected-in-contention' : 'connection-ended';
+    const hasReconnected = receivers.some(({ node }) => followsFailedSend(view, node, until));
+    const withoutFault = hasReconnected ? when(true, 'reconnected') : when(!message.mayBeRefused, 'connection-ended');
     return [
-      ...(hasLeft ? [byLeave(until)] : when(isInTime && causes.length === 0, reason)),
+      ...(hasLeft ? [byLeave(until)] : []),
+      ...(!hasLeft && isInTime && causes.length === 0 ? withoutFault : []),
       ...byFaults(view, message, 'not-connected', to === 'connected' ? causes : []),
       ...byFaults(view, message, 'at-most-once', delivery === 'at-most-once' ? causes : []),
     ];
@@ -164,19 +164,47 @@ function ofFailedSend(view: View, miss: Miss): readonly Exemption[] {
   const isHeld = ({ from }: Fault) => from.atUs - latencyLimitUs <= Math.max(outcomeUs, passedUs);
   const delays = ({ from, until }: Fault) => isAbandoned && until.seq > message.seq && from.atUs <= outcomeUs;
   const causes = [...lossyFaults(view, miss).filter(isHeld), ...recentFaults(view, miss).filter(delays)];
-  if (message.isEchoed && (causes.length > 0 || !view.setting.listsAllFaults)) return [{ reason: 'echo' }];
+  const reportsAcknowledgements = view.messages.some((each) => each.sender === message.sender && each.isAcknowledged);
+  const mayBeAccepted = message.isEchoed && !reportsAcknowledgements;
+  if (mayBeAccepted && (causes.length > 0 || !view.setting.listsAllFaults)) return [{ reason: 'echo' }];
   if (causes.length > 0) return byFaults(view, message, 'unacknowledged', causes);
-  return when(isAbandoned && isFirstAttempt(view, miss), 'first-attempt');
+  return byFaults(view, message, 'first-attempt', isAbandoned ? unnoticedFaults(view, miss) : []);
 }
 
-/** The sender has given up on a message that is part of a load, or for which it waited during a hold. */
-function ofContention(view: View, { message }: Miss): readonly Exemption[] {
-  const mayFail = (failure: Position) => message.isUnderLoad || isHeldBy(view, message, failure);
-  return when(!message.isAccepted && failuresOf(message).some(mayFail), 'contention');
+const refusalUs = 1_000_000;
+
+function ofExcusedFailure(view: View, { message }: Miss): readonly Exemption[] {
+  const isGivenUp = !message.isAccepted && message.abandonedSeq !== end.seq;
+  return isGivenUp ? excusedFailuresOf(view, message) : [];
 }
 
-function failuresOf({ outcomes }: Message): readonly Position[] {
-  return outcomes.filter(({ outcome }) => outcome === 'unknown');
+/** The failures of a send that need no fault: refusals of a load or a size, and any failure during a hold. */
+function excusedFailuresOf(view: View, message: Message) {
+  const givingUps = message.outcomes.filter(({ outcome }) => outcome === 'unknown');
+  const refusals = [...message.refusals, ...givingUps.filter(({ atUs }) => atUs - message.atUs <= refusalUs)];
+  return [
+    ...refusals.filter((at) => mayRefuse(view, message, at)).map((at) => ({ reason: 'refused', at }) as const),
+    ...[...message.refusals, ...givingUps]
+      .filter((at) => isHeldBy(view, message, at))
+      .map((at) => ({ reason: 'contention', at }) as const),
+  ];
+}
+
+/** The message itself may be refused, or may have shared a pipeline with such a message. */
+function mayRefuse({ messages }: View, message: Message, at: Position): boolean {
+  const last = messages.findLast((each) => each.sender === message.sender && each.mayBeRefused && each.seq < at.seq);
+  if (last === undefined) return false;
+  const answer = last.outcomes.findLast(({ seq }) => seq < at.seq);
+  const hasJustFailed = answer !== undefined && answer.outcome !== 'acknowledged' && answer.atUs >= at.atUs - refusalUs;
+  return last.seq >= message.seq || hasJustFailed;
+}
+
+/** Whether the client may have closed its connection at this event, because of an excused failure of its own. */
+function followsFailedSend(view: View, node: number, until: Position): boolean {
+  return view.messages
+    .filter(({ sender, seq }) => sender === node && seq < until.seq)
+    .flatMap((message) => excusedFailuresOf(view, message))
+    .some(({ at }) => until.atUs <= at.atUs + refusalUs);
 }
 
 /** Whether a hold was active between the send and this event. */
@@ -184,36 +212,15 @@ function isHeldBy({ holds }: View, message: Message, { seq }: Position): boolean
   return holds.some(({ from, until }) => from.seq < seq && until.seq > message.seq);
 }
 
-/** Whether no earlier attempt could have shown the sender an old fault. */
-function isFirstAttempt(view: View, miss: Miss): boolean {
+/** The old faults that no earlier attempt could have shown to the sender. */
+function unnoticedFaults(view: View, miss: Miss): readonly Fault[] {
   const { message } = miss;
   const attempts = earlierOfSender(view, message).filter(
     ({ outcomes }) => (outcomes.at(-1)?.atUs ?? 0) <= message.atUs - latencyLimitUs,
   );
   return faultsOn(view, miss)
     .filter(({ until }) => until.seq < message.seq && attempts.every(({ seq }) => seq < until.seq))
-    .some((fault) => !fault.onlyDelays && mayLast(view, miss, fault));
-}
-
-/** The oversized messages that the client may retry for ever. */
-function blockersOf({ messages }: View, node: number | undefined): readonly Message[] {
-  return messages.filter((each) => each.sender === node && each.isOversized && !each.isAccepted && !each.isRejected);
-}
-
-export function isBlocked(view: View, message: Message): boolean {
-  return !message.isAccepted && blockersOf(view, message.sender).some(({ seq }) => seq <= message.seq);
-}
-
-function ofSize(view: View, miss: Miss): readonly Exemption[] {
-  const { message, receivers, skip } = miss;
-  const isBusy = ({ node }: Session) => blockersOf(view, node).some(({ atUs }) => atUs < deadlineOf(view, message));
-  const isMissing = ({ id }: Message) => receivers.every(({ got }) => got.every((each) => each.message !== id));
-  const isDropped = brokenSubscriptions(view, miss).some(({ from, until }) =>
-    view.messages
-      .filter((large) => large.isOversized && isMissing(large) && from.seq < large.seq && large.seq < until.seq)
-      .some((large) => until.atUs <= Math.min(deadlineOf(view, large), deadlineOf(view, message))),
-  );
-  return when(isBlocked(view, message) || (skip === end && receivers.every(isBusy)) || isDropped, 'oversized');
+    .filter((fault) => !fault.onlyDelays && mayLast(view, miss, fault));
 }
 
 /** The history lacks faults, or its end. */
@@ -247,8 +254,10 @@ export function exemptionsOfRepeat(view: View, id: string): readonly Exemption[]
   const { guarantees, sessions, restarts } = view;
   const message = view.messages.find((each) => each.id === id)!;
   const holders = sessions.filter(({ got }) => got.some((each) => each.message === id));
-  const hasQuit = ({ node, left }: Session) =>
-    left.seq !== end.seq || restarts.some((each) => each.node === node && each.seq > message.seq);
+  const hasQuit = ({ node, left, subscriptions }: Session) =>
+    left.seq !== end.seq ||
+    restarts.some((each) => each.node === node && each.seq > message.seq) ||
+    subscriptions.some(({ until }) => until.seq > message.seq && followsFailedSend(view, node, until));
   if (guarantees.delivery !== 'at-least-once') return [];
   if (guarantees.to !== 'one' || message.abandonedSeq !== end.seq || holders.some(hasQuit))
     return [{ reason: 'at-least-once' }];
@@ -256,15 +265,5 @@ export function exemptionsOfRepeat(view: View, id: string): readonly Exemption[]
   const faults = faultsOn(view, route).filter(
     (fault) => fault.stepUs !== undefined || (endsInTime(fault, message) && mayLast(view, route, fault)),
   );
-  const isDropped = holders
-    .flatMap(({ subscriptions }) => subscriptions)
-    .filter(({ until }) => message.seq < until.seq && until.seq !== end.seq)
-    .some(({ from, until }) =>
-      view.messages.some(({ isOversized, seq }) => isOversized && from.seq < seq && seq < until.seq),
-    );
-  return [
-    ...byFaults(view, message, 'at-least-once', faults),
-    ...when(isDropped, 'oversized'),
-    ...when(!view.setting.listsAllFaults, 'faults-unknown'),
-  ];
+  return [...byFaults(view, message, 'at-least-once', faults), ...when(!view.setting.listsAllFaults, 'faults-unknown')];
 }

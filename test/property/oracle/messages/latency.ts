@@ -8,7 +8,7 @@ import { end, type Position, type View } from './view.ts';
 export function judgeWait(view: View, route: Route, until: Position): 'late' | 'overdue' | readonly Exemption[] {
   const { message, receivers } = route;
   if (receivers.every(({ joinedSeq }) => message.seq < joinedSeq)) return [];
-  if (!view.setting.checksLatency) return hasMissedRecovery(view, route, until) ? 'overdue' : [];
+  if (!view.setting.checksLatency || message.isProbe) return hasMissedRecovery(view, route, until) ? 'overdue' : [];
   const limitUs = afterHolds(view, message.atUs, latencyLimitUs);
   if (until.atUs <= limitUs) return [];
   // A fault exempts a delay if it began within the latency limit.

@@ -1,14 +1,7 @@
 /** The rules of src/checker/README.md for single deliveries, stated over all pairs of messages and clients. */
 import type { HistoryEvent } from '../../../../src/checker/index.ts';
 import { Expected } from '../expected.ts';
-import {
-  type Exemption,
-  exemptionsOfMiss,
-  exemptionsOfRepeat,
-  exemptionsOfUnread,
-  isBlocked,
-  type Miss,
-} from './exemptions.ts';
+import { type Exemption, exemptionsOfMiss, exemptionsOfRepeat, exemptionsOfUnread, type Miss } from './exemptions.ts';
 import { recentFaults } from './faults.ts';
 import { isCatchingUp, judgeWait } from './latency.ts';
 import { orderOf } from './order.ts';
@@ -140,8 +133,14 @@ function judgeMisses(view: View, message: Message, order: Order, expected: Expec
   if (isVoid(message)) {
     const isRetry = (each: Message) => each.isProbe && each.sender === message.sender && each.seq > message.seq;
     const hasFailed = message.isProbe && view.messages.filter(isRetry).every(isVoid);
-    if (hasFailed) expected.allowExemptions(kind, id, ['failed-probe']);
-    if (hasFailed && !misses.every(isOutside)) expected.exempt(kind, id, ['failed-probe']);
+    const reasons = [
+      'failed-probe',
+      ...(view.setting.outsideModel.length > 0 ? ['outside-model' as const] : []),
+    ] as const;
+    if (hasFailed) expected.allowExemptions(kind, id, reasons);
+    const counts = (miss: Miss) =>
+      !isOutside(miss) && (!message.isRejected || miss.receivers.some(({ isStuck }) => isStuck));
+    if (hasFailed && misses.some(counts)) expected.exempt(kind, id, reasons);
     return;
   }
   if (order.isAgreed && mayLeaveGap(view, message)) expected.allow(kind, id);
@@ -226,7 +225,7 @@ function judgeOutcome(view: View, message: Message, expected: Expected): void {
   const { id, sender, process, outcomes, isProbe } = message;
   const isWaiting = message.hasLivingSender && sessions.some(({ node, works }) => works && node === sender);
   if (allowsMissedMessages || !setting.isFinished || !setting.listsAllFaults) return;
-  if (!isWaiting || outcomes.length > 0 || isProbe || isBlocked(view, message)) return;
+  if (!isWaiting || outcomes.length > 0 || isProbe) return;
   const getsAcknowledgements = messages.some((each) => each.process === process && each.isAcknowledged);
   const isHit = recentFaults(view, { message, receivers: [] }).some(({ onlyDelays }) => !onlyDelays);
   if (message.commit !== end && (isHit || !getsAcknowledgements)) return;

@@ -68,47 +68,45 @@ export function viewOf(events: readonly HistoryEvent[], setting: Setting) {
 
   const [read] = all('read');
   const mayEcho = !guarantees.order.includes('total') && guarantees.to !== 'one';
-  const messages = sent.map(
-    ({ message: id, node: sender, seq, atUs, isProbe = false, isUnderLoad = false, oversizedBytes }) => {
-      const reports = all('outcome').filter(({ message }) => message === id);
-      const answer = reports.find(({ outcome }) => outcome !== 'unknown');
-      const outcomes = reports.filter((each) => each.seq <= (answer ?? end).seq);
-      const arrivals = sessions.flatMap(({ node, incarnations }) =>
-        incarnations.flatMap((got) =>
-          got.filter(({ message }) => message === id).slice(mayEcho && node === sender ? 1 : 0),
-        ),
-      );
-      const proofs = [...arrivals, ...outcomes.filter(({ outcome }) => outcome === 'acknowledged')];
-      const isRead = read?.items.some(({ message }) => message === id) === true;
-      return {
-        id,
-        sender,
-        seq,
-        atUs,
-        isProbe,
-        isUnderLoad,
-        isOversized: oversizedBytes !== undefined,
-        outcomes,
-        arrivals,
-        isRead,
-        /** Its sender got it, which may have been a local echo. */
-        isEchoed:
-          mayEcho && sessions.some(({ node, got }) => node === sender && got.some(({ message }) => message === id)),
-        /** Identifies the incarnation of the sender. */
-        process: `${sender} ${next({ seq, node: sender }, 'restarted').seq}`,
-        hasLivingSender: next({ seq, node: sender }, 'restarted').seq === end.seq,
-        commit: proofs.sort((a, b) => a.seq - b.seq)[0] ?? end,
-        /** Something shows that the system has had the message. */
-        isAccepted: proofs.length > 0 || (isRead && !isProbe),
-        isAcknowledged: answer?.outcome === 'acknowledged',
-        isRejected: answer?.outcome === 'rejected',
-        hasBothAnswers: reports.some(({ outcome }) => outcome !== 'unknown' && outcome !== answer?.outcome),
-        abandonedSeq: (outcomes.find(({ outcome }) => outcome === 'unknown') ?? end).seq,
-        declaredLost: all('declared-lost').find((each) => each.messages.includes(id)) ?? end,
-        exemptNodes: all('exempt').flatMap(({ message, node }) => (message === id ? node : [])),
-      };
-    },
-  );
+  const messages = sent.map(({ message: id, node: sender, seq, atUs, isProbe = false, mayBeRefused = false }) => {
+    const reports = all('outcome').filter(({ message }) => message === id);
+    const answer = reports.find(({ outcome }) => outcome !== 'unknown');
+    const outcomes = reports.filter((each) => each.seq <= (answer ?? end).seq);
+    const arrivals = sessions.flatMap(({ node, incarnations }) =>
+      incarnations.flatMap((got) =>
+        got.filter(({ message }) => message === id).slice(mayEcho && node === sender ? 1 : 0),
+      ),
+    );
+    const proofs = [...arrivals, ...outcomes.filter(({ outcome }) => outcome === 'acknowledged')];
+    const isRead = read?.items.some(({ message }) => message === id) === true;
+    return {
+      id,
+      sender,
+      seq,
+      atUs,
+      isProbe,
+      mayBeRefused,
+      refusals: all('refused').filter(({ message }) => message === id),
+      outcomes,
+      arrivals,
+      isRead,
+      /** Its sender got it, which may have been a local echo. */
+      isEchoed:
+        mayEcho && sessions.some(({ node, got }) => node === sender && got.some(({ message }) => message === id)),
+      /** Identifies the incarnation of the sender. */
+      process: `${sender} ${next({ seq, node: sender }, 'restarted').seq}`,
+      hasLivingSender: next({ seq, node: sender }, 'restarted').seq === end.seq,
+      commit: proofs.sort((a, b) => a.seq - b.seq)[0] ?? end,
+      /** Something shows that the system has had the message. */
+      isAccepted: proofs.length > 0 || (isRead && !isProbe),
+      isAcknowledged: answer?.outcome === 'acknowledged',
+      isRejected: answer?.outcome === 'rejected',
+      hasBothAnswers: reports.some(({ outcome }) => outcome !== 'unknown' && outcome !== answer?.outcome),
+      abandonedSeq: (outcomes.find(({ outcome }) => outcome === 'unknown') ?? end).seq,
+      declaredLost: all('declared-lost').find((each) => each.messages.includes(id)) ?? end,
+      exemptNodes: all('exempt').flatMap(({ message, node }) => (message === id ? node : [])),
+    };
+  });
 
   const faults = all('fault').map((from) => {
     const { scope, node, peers, name, onlyDelays = false, stepUs } = from;

@@ -327,19 +327,51 @@ describe('a hold or a load', () => {
   ];
   const underLoad = (lines: readonly Line[]) => lines.map((line) => ({ ...line, underLoad: true }));
 
-  it('lets a send fail', () => {
-    expect(outcome({}, underLoad(fails(100)))).toBe('passed contention');
+  const timesOut = (seconds: number) => [...at(seconds, 'a broadcast m'), ...at(seconds + 1.001, 'm unknown')];
+
+  it('excuses a refusal', () => {
+    expect(outcome({}, underLoad(fails(100)))).toBe('passed refused');
     expect(outcome({}, fails(100), hold(100.2, 100.4))).toBe('passed contention');
     expect(outcome({}, fails(100), hold(99, 102), hold(99.2, 99.4))).toBe('passed contention');
     expect(outcome({}, hold(98, 99), fails(100), hold(102, 103))).toBe('send-failed');
   });
 
-  it('lets a connection end while a message is in flight', () => {
-    const connected = { guarantees: { to: 'connected' } } as const;
+  it('excuses a send that has waited in vain only if it is a hold', () => {
+    expect(outcome({}, underLoad(timesOut(100)))).toBe('send-failed');
+    expect(outcome({}, underLoad(timesOut(100)), hold(100.2, 100.4))).toBe('passed contention');
+  });
+
+  it('excuses a refusal that a client with an outbox reports', () => {
+    const refused = [{ event: 'refused', message: 'm', time: 101_001 }];
+    expect(outcome({}, refused, underLoad(timesOut(100)))).toBe('passed refused');
+    expect(outcome({}, refused, timesOut(100))).toBe('send-failed');
+  });
+
+  it('excuses the sends that fail with a refused one, and no later send', () => {
+    expect(outcome({}, underLoad(fails(100)), fails(100.5, 'next'))).toBe('passed refused');
+    expect(outcome({}, underLoad(fails(100)), fails(102, 'next'))).toBe('send-failed');
+    expect(outcome({}, underLoad(works(100, 'm')), fails(100, 'next'))).toBe('send-failed');
+  });
+
+  describe('and a connection that ends while a message is in flight', () => {
     const missed = [...at(100.1, 'a delivered m'), ...at(100.2, 'b unsubscribed; b subscribed')];
-    expect(outcome(connected, acknowledged(100), missed)).toBe('inconclusive connection-ended');
-    expect(outcome(connected, underLoad(acknowledged(100)), missed)).toBe('passed reconnected-in-contention');
-    expect(outcome(connected, acknowledged(100), hold(99, 100.1), missed)).toBe('passed reconnected-in-contention');
+    const large = (lines: readonly Line[]) => lines.map((line) => ({ ...line, body: 'x'.repeat(2_000) }));
+
+    it('is a doubt for an ordinary message', () => {
+      expect(outcome(connected, acknowledged(100), missed)).toBe('inconclusive connection-ended');
+      expect(outcome(connected, acknowledged(100), hold(99, 100.1), missed)).toBe('inconclusive connection-ended');
+    });
+
+    it('is a finding for a large message, or under load', () => {
+      expect(outcome(connected, underLoad(acknowledged(100)), missed)).toBe('not-delivered');
+      expect(outcome(connected, large(acknowledged(100)), large(missed))).toBe('not-delivered');
+    });
+
+    it("is allowed only after a refusal of the receiver's own send", () => {
+      const refusalOf = (client: string) => underLoad(at(100.2, `${client} broadcast own; own unknown`));
+      expect(outcome(connected, underLoad(acknowledged(100)), refusalOf('b'), missed)).toMatch(/^passed .*reconnected/);
+      expect(outcome(connected, underLoad(acknowledged(100)), refusalOf('a'), missed)).toBe('not-delivered');
+    });
   });
 
   it('exempts no loss', () => {
@@ -387,6 +419,15 @@ describe('a failed send', () => {
   });
 });
 
+describe('a probe', () => {
+  const probe = acknowledged(100).map((line) => ({ ...line, probe: true }));
+
+  it('has no deadline but heal.within', () => {
+    expect(outcome(withinASecond, probe, arrives(159))).toBe('passed');
+    expect(outcome(withinASecond, probe, arrives(161))).toBe('late');
+  });
+});
+
 describe('a log that may lack lines', () => {
   it('is inconclusive for a room without members', () => {
     const { verdict, questions } = check({ isComplete: false }, at(5, 'a broadcast m in attic; m acknowledged'));
@@ -425,7 +466,7 @@ describe('the ledger', () => {
           fault: { name: 'cut', nodes: ['b'], startUs: 9e6, endUs: 11e6 },
         },
       ],
-      undecidedAcknowledged: [],
+      undecidedLosses: [],
     });
   });
 
@@ -466,7 +507,7 @@ describe('the longest outage', () => {
 it('a silent member in a file of its own leaves acknowledged messages undecided', () => {
   const sender = [...at(0, 'a joined'), ...acknowledged(1), ...at(2, 'a delivered m')];
   const files = [sender, at(0, 'b joined; b delivered m'), at(0, 'c joined')];
-  expect(checkFiles(files, { isComplete: true }).counts.ledger.undecidedAcknowledged).toEqual([
+  expect(checkFiles(files, { isComplete: true }).counts.ledger.undecidedLosses).toEqual([
     { message: 'm', room: 'general', receiver: 'c', reason: 'no-common-clock', fault: null },
   ]);
 });

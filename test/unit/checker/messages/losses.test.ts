@@ -69,12 +69,12 @@ describeHistories(
        c1 broadcasts a in general~2; s1 applies a at 1 in general~2; c1 delivers a at 1 in general~2; overdue`,
     ),
     rejects(
-      'validity',
+      'undelivered',
       'nobody delivers what was applied',
       'c1 c2 c3 c4 c5 connect to g1; c6 connects to g2; c1 broadcasts a; s1 applies a at 1; healed; overdue',
     ),
     rejects(
-      'validity',
+      'undelivered',
       'a probe that is acknowledged and nobody delivers',
       `healed; c1 broadcasts probe-general-c1; s1 applies probe-general-c1 at 1
        c1 learns probe-general-c1 acknowledged; overdue`,
@@ -92,55 +92,55 @@ describeHistories(
       'c1 broadcasts a b; c1 learns a acknowledged; s1 applies b at 1; c1 c2 c3 deliver b at 1; overdue',
     ),
     rejects(
-      'validity',
+      'undelivered',
       'a client that skips a position',
       'c1 broadcasts a b c; s1 applies a b c at 1; c2 delivers a at 1; c2 delivers c at 3',
     ),
     rejects(
-      'validity',
+      'undelivered',
       'a durable client that skips over its restart',
       `c1 broadcasts a b c; s1 applies a b c at 1; c2 delivers a at 1; c2 crashes; c2 boots; c2 resumes 1
        c2 delivers c at 3`,
     ),
     rejects(
-      'validity',
+      'undelivered',
       'a durable client whose cursor runs ahead of its store',
       `c1 broadcasts a b c; s1 applies a b c at 1; c2 writes a epoch 0; c2 delivers a at 1; c2 crashes; c2 boots
        c2 resumes 2; c2 delivers c at 3`,
       { disks: false, stores: ['c2'] },
     ),
     rejects(
-      'validity',
+      'undelivered',
       'a durable client whose store lacks the oldest message that is kept',
       'c1 broadcasts a b c d; s1 applies a b c d at 1; c2 crashes; c2 boots; c2 resumes 3; c2 delivers d at 4',
       { stores: ['c2'], retention: 2 },
     ),
     rejects(
-      'validity',
+      'undelivered',
       'a truncated range of which the end is still to be kept',
       'c1 broadcasts a b c d; s1 applies a b c d at 1; c2 truncates 1..3; c2 delivers d at 4',
       { retention: 2 },
     ),
     rejects(
-      'validity',
+      'undelivered',
       'a range that was kept when it was said to be truncated, whatever came later',
       'c1 broadcasts a b c d; s1 applies a b at 1; c2 truncates 1..1; s1 applies c d at 3; c2 delivers b at 2',
       { retention: 2 },
     ),
     rejects(
-      'validity',
+      'undelivered',
       'a truncated range that leaves a hole before it',
       'c1 broadcasts a b c d; s1 applies a b c d at 1; c2 truncates 2..3; c2 delivers d at 4',
       { retention: 1 },
     ),
     rejects(
-      'validity',
+      'undelivered',
       'a cursor beyond what is gone for good, of which the store holds nothing and the client was told nothing',
       'c1 broadcasts a b c d; s1 applies a b c d at 1; c3 boots; c3 resumes 2; c3 delivers c d at 3',
       { disks: false, stores: ['c3'], retention: 2 },
     ),
     rejects(
-      'validity',
+      'undelivered',
       'a joined client that does not begin behind its join',
       `c1 broadcasts a b c; c4 wants join j; s1 applies a at 1; s1 adds c4 by j behind 1; s1 applies b c at 2
        c4 delivers c at 3`,

@@ -1,5 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { execute } from '../../../../src/run/execution.ts';
+import { run } from '../../../../src/run/index.ts';
 import { firstReadNumber } from '../../../../src/run/recovery/final-read.ts';
 import { inlineScenario } from '../../../support/inline-scenario.ts';
 import { statedOptions } from '../../../support/run-options.ts';
@@ -37,6 +38,32 @@ describe('probes', () => {
   it('do not come from a sender that has left', () => {
     const { probes } = requestsOf(`${sending(3, 'c1, c2')}, operations: [{ at: 5s, client: c1, leave: general }]`);
     expect(probes).toEqual(['c2-22']);
+  });
+});
+
+describe('the probes of many rooms', () => {
+  const workspace = (database: number) =>
+    statedOptions(
+      inlineScenario(`protocol: channel-servers, deadlines: { delivery: 500ms }, workload: { broadcasts: 4, every: 500ms },
+        topology: { clients: 120, rooms: 120, members: skewed, capacity: { database: ${database} } }`),
+    );
+
+  it('are paced', () => {
+    const probes = execute(workspace(400), {}).phases.performedOperations.filter(
+      ({ operation }) => 'isProbe' in operation,
+    );
+    const gapsUs = probes.slice(1).map(({ atUs }, nth) => atUs - probes[nth]!.atUs);
+    expect(probes.length).toBeGreaterThanOrEqual(120);
+    expect(Math.min(...gapsUs)).toBe(20_000);
+  });
+
+  it('miss no deadline and are no load, even if they exceed a capacity', () => {
+    const idle =
+      inlineScenario(`protocol: uniform-reliable, deadlines: { delivery: 500ms }, workload: { broadcasts: 1 },
+      topology: { clients: 2, rooms: 30, capacity: { client: 40 } }`);
+    const { verdict, busiestNode } = run(statedOptions(idle));
+    expect(verdict).toBe('passed');
+    expect(busiestNode?.busyPpm).toBeLessThan(500_000);
   });
 });
 

@@ -64,6 +64,11 @@ const reports: Readonly<Record<ObservationName, readonly Action[]>> = {
     ({ observe }) => observe.outcome('a', 't1', 'unknown'),
     ({ observe }) => observe.outcome('a', 't1', 'unknown', 'late'),
   ],
+  refused: [
+    ({ observe }) => observe.refused('a', 't1'),
+    ({ observe }) => observe.refused('b', 't1'),
+    ({ observe }) => observe.refused('a', 't2'),
+  ],
   delivered: [
     ({ observe }) => observe.delivered('a', 1, hello),
     ({ observe }) => observe.delivered('b', 1, hello),

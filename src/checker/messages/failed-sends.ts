@@ -1,0 +1,78 @@
+/**
+ * Decides which failed sends need no fault. A service may refuse a message, but it must answer:
+ *
+ * - A send that fails within a second of its call is a refusal. A load or a size that the scenario does not state
+ *   excuses it, because a healthy service has a rate limit and a size limit.
+ * - A send that fails later has waited in vain. A hold or a stated capacity excuses that, and a refusal too.
+ */
+import { getOrCreate } from '../../base/maps.ts';
+import type { NodeId } from '../../contract/index.ts';
+import type { HistoryPosition } from './events.ts';
+import type { Holds } from './holds.ts';
+import { type Interval, type MessageCheckerOptions, type MessageRecord, never } from './records.ts';
+
+/** The client libraries have the same limit. */
+const refusalUs = 1_000_000;
+
+interface ExcusedFailure {
+  readonly reason: 'refused' | 'contention';
+  readonly atUs: number;
+}
+
+export class FailedSends {
+  readonly #options: Pick<MessageCheckerOptions, 'wasAtCapacitySince'>;
+  readonly #holds: Holds;
+  readonly #excused = new Map<NodeId | undefined, Map<MessageRecord, ExcusedFailure>>();
+  /** For each sender, its latest message that the service may refuse. */
+  readonly #lastRefusable = new Map<NodeId | undefined, MessageRecord>();
+
+  constructor(options: Pick<MessageCheckerOptions, 'wasAtCapacitySince'>, holds: Holds) {
+    this.#options = options;
+    this.#holds = holds;
+  }
+
+  sent(message: MessageRecord): void {
+    if (message.mayBeRefused) this.#lastRefusable.set(message.sender, message);
+  }
+
+  /** A client with an outbox calls `send` long after the request, so it reports its refusals itself. */
+  refused(message: MessageRecord, position: HistoryPosition): void {
+    this.#add(message, position, true);
+  }
+
+  /** The sender reports the outcome `unknown`. */
+  gaveUp(message: MessageRecord, position: HistoryPosition): void {
+    const { atUs = 0 } = position;
+    const { sentUs = atUs } = message;
+    this.#add(message, position, atUs - sentUs <= refusalUs);
+  }
+
+  excuseOf(message: MessageRecord): ExcusedFailure['reason'] | undefined {
+    return this.#excused.get(message.sender)?.get(message)?.reason;
+  }
+
+  /** Whether the subscription ended with an excused failure of its own client, which reconnects after a failed send. */
+  hasEnded(node: NodeId, { endSeq, endUs = 0 }: Interval): boolean {
+    for (const [{ sentSeq }, { atUs }] of this.#excused.get(node) ?? [])
+      if (sentSeq < endSeq && endSeq !== never && endUs <= atUs + refusalUs) return true;
+    return false;
+  }
+
+  #add(message: MessageRecord, { seq, atUs = 0 }: HistoryPosition, isRefusal: boolean): void {
+    const isRefused = isRefusal && this.#mayRefuse(message, atUs);
+    const isContended = () =>
+      this.#holds.wasActive(message.sentSeq, seq) || this.#options.wasAtCapacitySince?.(message.sentUs ?? 0) === true;
+    if (!isRefused && !isContended()) return;
+    const ofSender = getOrCreate(this.#excused, message.sender, () => new Map<MessageRecord, ExcusedFailure>());
+    ofSender.set(message, { reason: isRefused ? 'refused' : 'contention', atUs });
+  }
+
+  /** A service may refuse a message by closing the connection, which also fails the other sends of a pipeline. */
+  #mayRefuse({ sender, sentSeq }: MessageRecord, atUs: number): boolean {
+    const refusable = this.#lastRefusable.get(sender);
+    if (refusable === undefined) return false;
+    const { outcome, outcomeUs = -never } = refusable;
+    const hasJustFailed = outcome !== 'acknowledged' && outcomeUs >= atUs - refusalUs;
+    return refusable.sentSeq >= sentSeq || hasJustFailed;
+  }
+}
