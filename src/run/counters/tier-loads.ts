@@ -1,7 +1,7 @@
 /**
  * Measures the load of each tier, role or program over time: the utilisation of its busiest node if it has a capacity,
- * and otherwise its packets. A node needs a few numbers, whatever the length of the run. The time from a probe to the
- * workload's next operation is left out, because its traffic is tutti's own.
+ * and otherwise its packets. A node needs a few numbers, whatever the length of the run. The time of the probes and of the final reads
+ * is left out, because that traffic is tutti's own.
  */
 import { groupBy } from '../../base/lists.ts';
 import { groupOf } from '../../contract/groups.ts';
@@ -17,6 +17,8 @@ const firstStepUs = 125_000;
 /** A bucket has one number for each tier. */
 type TierBuckets = TimeBuckets<number[]>;
 
+type Traffic = 'workload' | 'probes' | 'final-reads';
+
 export class TierLoads implements Property {
   readonly #tiers: readonly (readonly [SimNode, ...SimNode[]])[];
   /** By node id. The fresh clients of the final reads count for no tier, so they get the index after the last. */
@@ -28,7 +30,7 @@ export class TierLoads implements Property {
   readonly #secondPeaks: TierBuckets;
   readonly #meters: NodeMeter[] = [];
   readonly #clock: Pick<Simulator, 'nowUs'>;
-  #isProbing = false;
+  #traffic: Traffic = 'workload';
 
   constructor(simulator: Pick<Simulator, 'nodes' | 'participants' | 'nowUs'>) {
     const { nodes, participants } = simulator;
@@ -44,18 +46,21 @@ export class TierLoads implements Property {
     });
   }
 
+  /** A recorded case has the probes between its tests as operations, and nothing marks their end. */
   requested(_node: NodeId, operation: Operation): void {
-    const isProbe = operation.kind === 'broadcast' && operation.isProbe === true;
-    if (isProbe === this.#isProbing || operation.kind === 'read') return;
-    this.#isProbing = isProbe;
-    for (const meter of this.#meters) {
-      meter.node.capacity?.reportBusyTime(this.#clock.nowUs);
-      meter.node.watchBusyTime(isProbe ? undefined : meter);
-    }
+    if (operation.kind === 'broadcast') this.#switchTo(operation.isProbe ? 'probes' : 'workload');
+  }
+
+  onProbesEnd(): void {
+    this.#switchTo('workload');
+  }
+
+  settled(): void {
+    this.#switchTo('final-reads');
   }
 
   onSend(from: NodeId, to: NodeId, nowUs: number): void {
-    if (from === to || this.#isProbing) return;
+    if (from === to || this.#traffic !== 'workload') return;
     const counts = this.#packets.at(nowUs);
     const sender = this.#tierIndexes[from] ?? 0;
     const receiver = this.#tierIndexes[to] ?? 0;
@@ -78,6 +83,15 @@ export class TierLoads implements Property {
       return { ...tier, unit: 'busy-ppm', values: peaksUs.map((busyUs) => busyUs * (secondUs / windowUs)) } as const;
     });
     return { busiestNode: this.#busiestNode(), series: { stepUs, windowUs, tiers } };
+  }
+
+  #switchTo(traffic: Traffic): void {
+    if (traffic === this.#traffic || this.#traffic === 'final-reads') return;
+    this.#traffic = traffic;
+    for (const meter of this.#meters) {
+      meter.node.capacity?.reportBusyTime(this.#clock.nowUs);
+      meter.node.watchBusyTime(traffic === 'workload' ? meter : undefined);
+    }
   }
 
   #watch(node: SimNode, tierIndex: number): void {

@@ -9,6 +9,7 @@
  *    ones, as in step 2.
  */
 import { assert } from '../../base/assert.ts';
+import type { TierLoads } from '../counters/tier-loads.ts';
 import { findNotReady, watchStartup } from '../setup/startup.ts';
 import type { Steps } from '../steps.ts';
 import type { Symptom } from '../stuck.ts';
@@ -18,6 +19,7 @@ import type { Wait, WaitContext } from './wait.ts';
 
 export interface RecoveryOptions extends WaitContext {
   readonly maxVirtualUs: number;
+  readonly loads: Pick<TierLoads, 'onProbesEnd'>;
   readonly wait: Wait;
   readonly stalledMessages: StalledMessageWatch;
 }
@@ -52,7 +54,8 @@ export function* awaitRecovery(options: RecoveryOptions, rules: RecoveryRules): 
   return yield* probe(options, rules);
 }
 
-export function endProbes({ wait }: RecoveryOptions): void {
+export function endProbes({ wait, loads }: RecoveryOptions): void {
+  loads.onProbesEnd();
   wait.probes?.cancel();
   wait.probes = undefined;
 }

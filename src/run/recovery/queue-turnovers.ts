@@ -13,8 +13,11 @@ import type { SimNode, Simulator } from '../../simulator/index.ts';
 /** A message needs one turnover for each hop through a busy node. */
 const maxTurnovers = 5;
 
-/** Each turnover of a queue that grows without end takes longer than the last, so the growth needs a bound too. */
-const maxGrowth = 10;
+/**
+ * Each turnover of a queue that grows without end takes longer than the last, so the growth needs a bound too. It is a
+ * number of events, because a factor would make the run of a large retry storm last for minutes.
+ */
+const maxGrowth = 10_000;
 
 export class QueueTurnovers {
   readonly #nodes: readonly SimNode[];
@@ -35,7 +38,7 @@ export class QueueTurnovers {
       this.#begunCount++;
       this.#targets = this.#nodes.map((node) => [node, (node.pacer?.handledCount ?? 0) + (node.work?.length ?? 0)]);
     }
-    return this.#begunCount <= maxTurnovers && this.#backlog <= maxGrowth * this.#firstBacklog;
+    return this.#begunCount <= maxTurnovers && this.#backlog <= this.#firstBacklog + maxGrowth;
   }
 
   get #backlog(): number {

@@ -116,12 +116,10 @@ describe('overload', () => {
     expect(backlogs[0]?.samples[0]?.waiting).toBeGreaterThan(15);
   });
 
-  it.each([
-    ['uniform-reliable', 'overloaded'],
-    ['fixed-sequencer', 'overdue'],
-  ])('neither loses nor stalls a message of %s that waits in a queue', (protocol, check) => {
+  it.each(['uniform-reliable', 'fixed-sequencer'])('waits for a message of %s that is in a queue', (protocol) => {
     const topology = { clients: 5, rooms: 1, capacity: { client: 5 } };
-    expect(checksOf(simulate({ protocol, topology, workload: { broadcasts: 200, every: '10ms' } }))).toEqual([check]);
+    const run = simulate({ protocol, topology, workload: { broadcasts: 200, every: '10ms' } });
+    expect(run).toMatchObject({ verdict: 'passed', deliveries: 1_000 });
   });
 
   it('is no finding if tutti causes it by starting all clients at once', () => {
