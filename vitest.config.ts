@@ -22,7 +22,10 @@ const built: Plugin = {
   },
 };
 
-/** `npm test`: the unit tests, and one end-to-end test of each main use. They need no package of the fixtures. */
+/**
+ * `npm test`: the unit tests, and one end-to-end test of each main use. They need only Node, npm, git, tar and `sh`, and
+ * no package of the fixtures.
+ */
 const quick = [
   'test/unit/**/*.test.ts',
   'test/e2e/cli/gate.test.ts',
@@ -59,7 +62,7 @@ const linuxOnly = [
   'test/e2e/pages/**',
   'test/unit/programs/{images,processor}.test.ts',
   'test/e2e/cluster/**',
-  'test/unit/cli/init-workflow.test.ts',
+  'test/e2e/cli/init-workflow.test.ts',
 ];
 
 /** These short files run whole tables of scenarios, mutants or pages. */

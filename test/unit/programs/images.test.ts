@@ -23,6 +23,8 @@ import { imageOf } from '../../../src/programs/images/store.ts';
 import { craftedImage, digestOf, isolateImages, Layout, type TarEntry, tarOf } from '../../support/images.ts';
 import { temporaryFolder } from '../../support/temporary-folder.ts';
 
+const pidOfEndedProcess = () => spawnSync('sh', ['-c', ':']).pid;
+
 let cache: string;
 beforeEach(() => {
   cache = join(isolateImages(), 'tutti/images');
@@ -196,7 +198,7 @@ describe('the store', () => {
   });
 
   it('removes the work folder of a killed process, and no other', () => {
-    for (const pid of [spawnSync('true').pid, process.ppid])
+    for (const pid of [pidOfEndedProcess(), process.ppid])
       mkdirSync(join(cache, 'work', hostname(), `${pid}-x/entry`), { recursive: true });
     unpacked([file('a')]);
     expect(workFolders()).toEqual([`${process.ppid}-x`]);
@@ -234,7 +236,7 @@ describe('the limit of the cache', () => {
     const images = {
       ours: usedImage('a', 9, ofProcess(process.pid)),
       live: usedImage('b', 9, ofProcess(process.ppid)),
-      killed: usedImage('c', 0, ofProcess(spawnSync('true').pid)),
+      killed: usedImage('c', 0, ofProcess(pidOfEndedProcess())),
       otherContainer: usedImage('d', 1, () => 'other-1'),
       expired: usedImage('e', 9, () => 'other-1'),
     };
@@ -256,7 +258,7 @@ describe('the limit of the cache', () => {
   });
 
   it('does not spare the work folder of a killed process', () => {
-    mkdirSync(join(cache, 'work', hostname(), `${spawnSync('true').pid}-x/entry`), { recursive: true });
+    mkdirSync(join(cache, 'work', hostname(), `${pidOfEndedProcess()}-x/entry`), { recursive: true });
     trimCache();
     expect(workFolders()).toEqual([]);
   });

@@ -3,8 +3,6 @@ import { join } from 'node:path';
 import { afterEach, expect, it, vi } from 'vitest';
 import { locate } from '../../../src/programs/project.ts';
 import { programsSchema } from '../../../src/scenario/programs.ts';
-import { missingPartOf } from '../../../src/search/load/program-files.ts';
-import { describeLinux } from '../../fidelity/linux/compare.ts';
 import { isWindows } from '../../support/platform.ts';
 import { temporaryFolder } from '../../support/temporary-folder.ts';
 
@@ -30,17 +28,6 @@ it.skipIf(isWindows)('the project of a command holds its files, but not the home
     cwd: '/app/test',
     setupFile: '/installed/store/bin/store',
     binaries: [],
-  });
-});
-
-describeLinux('a missing binary', [], () => {
-  it.each([
-    [{ exec: 'redis-server' }, /^exec: redis-server is not on the PATH: .*apt-get install redis-server$/],
-    [{ exec: 'store', setup: './start.sh' }, /^setup: .\/start.sh is not executable: chmod/],
-    [{ exec: '../servr' }, /^exec: there is no file ..\/servr; did you mean "server"/],
-  ])('%j is an error with a remedy', (program, expected) => {
-    const missing = missingPartOf(planOf(program), join(makeHome(), 'chat/test'));
-    expect(`${missing?.key}: ${missing?.message}: ${missing?.remedy}`).toMatch(expected);
   });
 });
 

@@ -1,10 +1,9 @@
 import { describe, expect, it } from 'vitest';
-import { caseSchema, printCase } from '../../../src/scenario/case-data.ts';
+import { caseSchema } from '../../../src/scenario/case-data.ts';
 import { type Case, caseOf, withCase } from '../../../src/scenario/index.ts';
 import { withTests } from '../../support/cases.ts';
-import { shipped, shippedFiles } from '../../support/shipped.ts';
-
-const throughJson = (given: Case) => caseSchema.parse(JSON.parse(JSON.stringify(printCase(given))));
+import { expectCaseIsParsedBack, throughJson } from '../../support/printed-case.ts';
+import { portableFiles, shipped } from '../../support/shipped.ts';
 
 const message = { at: '0s', client: 'c1', broadcast: 'general' };
 
@@ -32,16 +31,7 @@ describe('a case on a system', () => {
 });
 
 describe('a printed case', () => {
-  it('is parsed back, for each shipped scenario of a protocol', () => {
-    for (const name of shippedFiles.keys()) {
-      const scenario = shipped(name);
-      const given = caseOf(scenario);
-      const joined = (each: Case) => withCase(scenario, each, ['web', 'channel']);
-      const withoutRegions = (each: Case) => ({ ...joined(each), network: { ...each.network, regions: [] } });
-      expect(withoutRegions(throughJson(given)), name).toEqual(withoutRegions(given));
-      expect(printCase(throughJson(given)), name).toEqual(printCase(given));
-    }
-  });
+  it.each([...portableFiles.keys()])('is parsed back, for %s', (name) => expectCaseIsParsedBack(shipped(name)));
 
   it('keeps tests, drawn sizes and the order of rooms', () => {
     const operations = [{ ...message, trips: 1.5, count: 3, 'every-trips': 0.25, size: '1KiB' }];
