@@ -224,6 +224,7 @@ function layoutOf(
 function watchHosts(hosts: Hosts, dependencies: Dependencies, statusOf: (node: NodeId) => Diagnostics): void {
   hosts.onListen = (node) => {
     statusOf(node).hasListened = true;
+    statusOf(node).tookOnWork();
   };
   hosts.onRoute = (from, to, transport) => {
     dependencies.add(from, to);

@@ -8,6 +8,7 @@ import type { ReadyCheck } from '../../scenario/types.ts';
 import type { ProgramStatus } from '../../simulator/index.ts';
 import type { Exit, Refusal } from './guest.ts';
 import { LastWords, quotable } from './last-words.ts';
+import { Refusals } from './refusals.ts';
 import type { StackFrame } from './stack-frames.ts';
 import { Usage } from './usage.ts';
 
@@ -124,7 +125,7 @@ export class Diagnostics implements ProgramStatus {
   #hasWarnedOfCrashLoop = false;
   readonly #lastWords = new LastWords();
   #lastWordsOfProcess = new LastWords();
-  readonly #refusalsOfProcess = new Map<string, Refusal>();
+  readonly #refusals = new Refusals();
 
   constructor(name: string, isListening: (port?: number) => boolean, usage = new Usage(), readyCheck?: ReadyCheck) {
     this.readyCheck = readyCheck;
@@ -176,24 +177,26 @@ export class Diagnostics implements ProgramStatus {
     this.isRunning = true;
     this.finalExit = undefined;
     this.#lastWordsOfProcess = new LastWords();
-    this.#refusalsOfProcess.clear();
+    this.#refusals.processStarted();
     this.hasSucceeded = false;
   }
 
   refused(refusal: Refusal): void {
     this.warnings.add(refusal.description);
-    this.#refusalsOfProcess.set(refusal.errorText, refusal);
+    this.#refusals.add(refusal);
   }
 
-  /**
-   * The refusal that the error of this exit names. A program may catch a refusal, and then fail for another reason, so
-   * the time alone proves nothing.
-   */
+  /** The process begins to listen, or gets input. */
+  tookOnWork(): void {
+    this.#refusals.tookOnWork();
+  }
+
+  /** The refusal that the process has ended of. */
   refusalBehind({ code, error }: Exit, atUs: number): Refusal | undefined {
+    if (error !== undefined) return this.#refusals.namedIn(error.printed ?? error.message);
     const words = this.#lastWordsOfProcess;
     const printed = code === 0 ? undefined : (words.errorBefore(atUs) ?? words.lineBefore(atUs));
-    const text = error === undefined ? printed : (error.printed ?? error.message);
-    return [...this.#refusalsOfProcess.values()].find(({ errorText }) => text?.includes(errorText));
+    return printed === undefined ? undefined : this.#refusals.behindLastWords(printed);
   }
 
   stepFailed(step: string, reason: string): void {
@@ -233,6 +236,7 @@ export class Diagnostics implements ProgramStatus {
   printed(text: string, atUs: number): void {
     this.#lastWords.add(text, atUs);
     this.#lastWordsOfProcess.add(text, atUs);
+    this.#refusals.printed(text);
   }
 
   childCrashed(signal: string, isLoop: boolean, atUs: number): void {

@@ -78,7 +78,7 @@ export interface ProcessCalls {
   recordChildCrash(signal: string, isLoop: boolean): void;
   /** The program uses something that may differ between runs. Reports show each warning once. */
   warn(description: string): void;
-  /** Reports show the refusal as a warning. If the process ends over it, that is an error in the setup. */
+  /** Reports show the refusal as a warning. If the process ends of it, that is an error in the setup. */
   recordRefusal(refusal: Refusal): void;
   /**
    * The program has failed an assertion (`asserted`), used something that cannot be simulated (`banned`), or used

@@ -40,6 +40,8 @@ const client = `import { on, once } from 'node:events';
 
 const listen = 'server.listen(80);';
 const loadAddon = `require('fast')`;
+const start = (call: string) => `require('node:child_process').${call}`;
+const printsRefusal = (call: string) => `try { ${call} } catch (error) { console.error(error.message) }`;
 
 const serverOf = (main: string) => `let greeting = 'hello', copies = 1, onLine = () => {}; ${relay}\n${main}`;
 
@@ -163,9 +165,20 @@ describe('an error in the setup', () => {
       'later',
       `onLine = () => { try { ${loadAddon} } catch (e) { console.log(e.message); process.exit(1) } }; ${listen}`,
     ],
+    [
+      'after a delay for its logger',
+      `try { ${loadAddon} } catch (e) { console.log(e.message); setTimeout(() => process.exit(1), 100) }`,
+    ],
+    ['that it has survived before', `${printsRefusal(loadAddon)} onLine = () => ${loadAddon}; ${listen}`],
   ])('is the end of a program over a refusal %s', async (_when, main) => {
     const err = await errorOf(projectOf(main, { restart: '1s' }));
     expect(err).toContain('server ends after this error: it may not load the native addon of fast');
+  });
+
+  it('names the command that the program has ended of, and not one that it has survived', async () => {
+    const later = `onLine = () => { ${printsRefusal(start(`execSync('convert')`))} process.exit(1) };`;
+    const err = await errorOf(projectOf(`${printsRefusal(start(`execSync('git describe')`))} ${later} ${listen}`));
+    expect(err).toContain('server ends after this error: it may not start `convert`');
   });
 });
 
@@ -175,6 +188,30 @@ describe('a finding', () => {
   it('is a crash after a refusal that the program has caught', async () => {
     const main = `onLine = () => { try { ${loadAddon} } catch (error) { console.log(error) } null.x }; ${listen}`;
     expect(await codeOf(projectOf(main, {}, { heal: { within: '5s' } }))).toBe(1);
+  });
+
+  const describeGit = printsRefusal(start(`execFileSync('git', ['describe'])`));
+  const exitsAtSecondLine = 'if (++lineCount === 2) process.exit(1)';
+
+  it.each([
+    ['a command at its start', `${describeGit} onLine = () => { ${exitsAtSecondLine} };`],
+    ['an addon', `${printsRefusal(loadAddon)} onLine = () => { ${exitsAtSecondLine} };`],
+    [
+      'a command with a callback',
+      `${start(`exec('git describe', (error) => console.error(error))`)}; onLine = () => { ${exitsAtSecondLine} };`,
+    ],
+    ['a command at each message', `onLine = () => { ${describeGit} ${exitsAtSecondLine} };`],
+    [
+      'a command at each start',
+      `${describeGit} if (fs.existsSync('used')) process.exit(1);
+      onLine = () => { fs.writeFileSync('used', ''); process.exit(1) };`,
+    ],
+  ])('is an exit after the program has printed and survived the refusal of %s', async (_what, main) => {
+    const code = `const fs = require('node:fs'); let lineCount = 0; ${main} ${listen}`;
+    const keys = { workload: { broadcasts: 3, every: '50ms' }, heal: { within: '5s' } };
+    const { code: exitCode, out } = await tutti(projectOf(code, { restart: '100ms' }, keys), ['run']);
+    expect(out).toMatch(/server (crashes|is in a crash loop)/);
+    expect(exitCode).toBe(1);
   });
 
   it('is a restart that fails', async () => {
