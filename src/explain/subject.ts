@@ -167,7 +167,7 @@ export function violatingIndexOf({ graph, finding, isMissing }: Subject): number
   // A client may report many messages in one event, so look for the trace entry that has the right message id.
   const names = (id: string) => (index: number) => id !== '' && mentions(graph.at(index).detail, id);
   const reports = inEvent.filter((index) => graph.at(index).what === 'observe' && graph.at(index).name !== 'printed');
-  const ending = inEvent.find((index) => ['exit-reason', 'violation'].includes(graph.at(index).what));
+  const ending = inEvent.find((index) => ['exit-reason', 'child-crash', 'violation'].includes(graph.at(index).what));
   if (kind === undefined) return ending ?? reports.at(-1);
   const deliveries = reports.filter((index) => graph.at(index).name !== 'outcome');
   const list = deliveries.findLast((index) => graph.at(index).name === 'listed');

@@ -88,5 +88,7 @@ export const eventKinds = byName({
   'disk-damage': duringEvent('disk-damage', { fault: 'node' }),
   /** A program has ended, and the `crash` follows. */
   'exit-reason': duringEvent('exit-reason'),
+  /** A child process of a program has died of a signal such as SIGSEGV. */
+  'child-crash': duringEvent('child-crash'),
   violation: duringEvent('violation'),
 });

@@ -11,7 +11,7 @@ import type { HopGraph } from '../graph/hop-graph.ts';
 import { endOfHoldUs } from '../graph/operations.ts';
 import { type OutputLine, outputOf } from '../graph/output.ts';
 import { stateDropsOf } from '../graph/states.ts';
-import { beginsFault, describeFault, endOfFault, nounOfFault } from '../rows/faults.ts';
+import { beginsFault, describeFault, endOfFault, isExit, nounOfFault } from '../rows/faults.ts';
 import { type Line, linesAt } from '../rows/lines.ts';
 import { isAcknowledged } from '../subject.ts';
 import { contrast, shapeOf } from '../trace/contrast.ts';
@@ -276,7 +276,7 @@ export function stateDropsIn({ graph, path, endIndex }: Scope): readonly Candida
 /** The last input of each process that has exited by itself, and the events that led to a violation inside a node. */
 export function triggersOf(scope: Scope): readonly Candidate[] {
   const { graph, finding, path, target, endIndex } = scope;
-  const exits = linesWhere(scope, (entry, index) => entry.what === 'exit-reason' && beginsFault(graph, entry, index));
+  const exits = linesWhere(scope, (entry, index) => isExit(entry) && beginsFault(graph, entry, index));
   const inputs = groupBy(exits, ({ index }) => graph.at(index).node).flatMap(([{ index }]) => {
     const { node, atUs } = graph.at(index);
     const since = Math.max(graph.bootIndexOf(node, index), graph.endOfTime(atUs - promptUs));

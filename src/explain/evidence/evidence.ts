@@ -6,7 +6,7 @@ import { deliveredId, type SourceLine } from '../../simulator/index.ts';
 import { type Conflict, conflictOf, disputeOf, hasTable } from '../conflict/conflict.ts';
 import { connectionsOf, isRoutine } from '../graph/connections.ts';
 import { earlyEffectIndexOf, isAboutLateCopy } from '../late-copy.ts';
-import { endOfFault, nounOfFault } from '../rows/faults.ts';
+import { endOfFault, isExit, nounOfFault } from '../rows/faults.ts';
 import { type Line, linesAt, stepOf } from '../rows/lines.ts';
 import { tableOf } from '../state-table.ts';
 import { type Subject, violatingIndexOf } from '../subject.ts';
@@ -238,7 +238,8 @@ function connectionTagsOf({ graph }: Scope, indices: readonly number[]): (index:
 function lineOfException({ graph, finding, target, endIndex }: Subject): SourceLine | undefined {
   if (finding.kind !== undefined && finding.check !== 'crash-loop') return undefined;
   const entries = graph.indicesOf(graph.processOf(target), 0, endIndex).map((index) => graph.at(index));
-  const location = finding.where ?? entries.findLast((entry) => entry.what === 'exit-reason')?.frame ?? '';
+  const exit = entries.findLast(isExit);
+  const location = finding.where ?? (exit?.what === 'exit-reason' ? exit.frame : undefined) ?? '';
   const [, file, line] = /^(.+?):(\d+)/.exec(location) ?? [];
   return file === undefined ? undefined : { file, line: Number(line) };
 }

@@ -26,12 +26,18 @@ export function beginsFault({ entries }: HopGraph, entry: TraceEntry, index: num
   const { what, name } = entry;
   // A task that succeeds before the first message, such as a migration, is part of the start.
   if (what === 'exit-reason') return entry.origin !== undefined || index > entries.findIndex(broadcastOf);
+  if (what === 'child-crash') return true;
   if (!isFault(entry)) return false;
   const previous = entries[index - 1];
   const hasReason = what === 'crash' && name === 'exit' && previous?.what === 'exit-reason';
   const isConsequence = what === 'lost' && name !== 'drop' && name !== 'tail-drop';
   const isEndOfCrash = what === 'retire' && previous?.node === entry.node && previous.atUs === entry.atUs;
   return !hasReason && !isConsequence && !isEndOfCrash && !isMirror(entry, previous);
+}
+
+/** Of a program, or of one of its child processes. */
+export function isExit({ what }: TraceEntry): boolean {
+  return what === 'exit-reason' || what === 'child-crash';
 }
 
 /** Whether two entries are the two directions of one link fault. The trace records them one after the other. */

@@ -7,7 +7,7 @@ import { broadcastOf, type EntryOf, isFault, operationOf } from '../../simulator
 import type { HopGraph } from '../graph/hop-graph.ts';
 import { countBytes, describeEvent, describePacket, fileNameOf, truncateText } from '../trace/describe.ts';
 import { describeStateChanges, dropsItem, stateChanges } from '../trace/state-changes.ts';
-import { describeFault, type Phrase, withoutActor } from './faults.ts';
+import { describeFault, isExit, type Phrase, withoutActor } from './faults.ts';
 import { describeWrites, listIds, lossPhrases } from './writes.ts';
 
 /** A trace entry that has been selected for a row. */
@@ -32,7 +32,7 @@ export function stepOf(graph: HopGraph, line: Line, followed: readonly MessageId
   const { actor, text: usual } = describeEntry(graph, index, followed);
   const times = count > 1 ? ` (1 of ${count})` : '';
   const text = `${line.text ?? usual}${remark === undefined ? '' : `, ${remark}`}${times}`;
-  const mark = isFault(entry) || entry.what === 'exit-reason' ? 'fault' : undefined;
+  const mark = isFault(entry) || isExit(entry) ? 'fault' : undefined;
   const nodes = [node, other].filter((id) => id !== 0).map(Math.abs);
   return { atUs, event, actor, text, ...(source && { source }), ...(mark && { mark }), nodes, index };
 }
@@ -51,7 +51,7 @@ export function describeEntry(graph: HopGraph, index: number, followed: readonly
   if (entry.what === 'duplicate') return { actor: route, text: `${nameOfPacket(entry.detail)}, duplicated` };
   if (entry.what === 'straggler')
     return { actor: route, text: `${nameOfPacket(entry.detail)}, duplicated with a delay` };
-  if (isFault(entry) || entry.what === 'exit-reason') return describeFault(graph, index, followed);
+  if (isFault(entry) || isExit(entry)) return describeFault(graph, index, followed);
   if (entry.what === 'hold') return { actor: '', text: describeEvent(entry, graph.nameOf) };
   if (operation?.kind === 'connect')
     return { actor, text: `comes online${operation.isFresh ? ' without a cursor' : ''}` };

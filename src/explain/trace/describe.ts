@@ -70,6 +70,8 @@ export function describeEvent(entry: TraceEntry, nameOf: NameOf): string {
       return `${node} ${describeCrash(entry)}`;
     case 'exit-reason':
       return `${node} ${firstLine(`ends with ${entry.detail}`)}${entry.frame === undefined ? '' : ` (${entry.frame})`}`;
+    case 'child-crash':
+      return `${node}'s child process ${printable(entry.detail.binary)} dies of ${entry.detail.signal}`;
     case 'output':
       return `${entry.name === undefined ? node : `${entry.name} on ${node}`} prints: ${firstLine(entry.detail)}`;
     case 'state':

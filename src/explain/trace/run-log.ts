@@ -102,6 +102,7 @@ function isBetweenLines(entry: TraceEntry): boolean {
   switch (entry.what) {
     case 'boot':
     case 'exit-reason':
+    case 'child-crash':
     case 'data-loss':
     case 'resume':
     case 'slowdown-end':

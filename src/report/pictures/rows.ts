@@ -132,7 +132,7 @@ function kindOf(entry: TraceEntry): Row['kind'] {
   // Mark a lost packet as a fault only if it was dropped at random. Other losses are the effect of a fault that has its
   // own row, such as a partition.
   if (what === 'lost') return entry.name === 'drop' ? 'fault' : 'step';
-  if (isFault(entry) || what === 'data-loss' || what === 'exit-reason') return 'fault';
+  if (isFault(entry) || ['data-loss', 'exit-reason', 'child-crash'].includes(what)) return 'fault';
   if (what === 'operation') return 'request';
   return what === 'observe' && entry.name !== 'printed' ? 'observation' : 'step';
 }

@@ -161,6 +161,10 @@ export class NodeControl {
       traceOutput:
         this.#log.tracer &&
         ((detail: string, name?: string) => this.#log.trace({ what: 'output', name, detail }, node.id)),
+      traceChildCrash:
+        this.#log.tracer &&
+        ((binary: string, signal: string) =>
+          this.#log.trace({ what: 'child-crash', detail: { binary, signal } }, node.id)),
       tracePreemption:
         this.#log.tracer && ((detail: string) => this.#log.trace({ what: 'preemption', detail }, node.id)),
       exit: ({ restartUs, hasFailed, isRequested }: ProcessExit) => {

@@ -67,6 +67,7 @@ export type Happening =
   | ProcessEnd
   | Unnamed<'boot' | 'pause' | 'resume' | 'retire' | 'upgrade' | 'heal'>
   | ExitReason
+  | Unnamed<'child-crash', { readonly binary: string; readonly signal: string }>
   | Unnamed<'preemption', string>
   | Named<'hold', StepKind, HeldStep>
   | Named<'degrade', Slowdown, { readonly costUs: number }>

@@ -82,6 +82,7 @@ export interface MachineHost<Packet extends AnyPacket = AnyPacket> extends Host<
   /** Undefined unless the run is traced. The digest ignores these calls. */
   readonly traceSocket?: ((call: SocketCall, peer: NodeId) => void) | undefined;
   readonly traceOutput?: ((text: string, command?: string) => void) | undefined;
+  readonly traceChildCrash?: ((binary: string, signal: string) => void) | undefined;
   readonly tracePreemption?: ((description: string) => void) | undefined;
   /**
    * The process has exited. The node goes down after this handler, and restarts `restartUs` later, or after a backoff.

@@ -35,7 +35,7 @@ export function describeElements(run: RecordedRun): (element: CaseElement) => st
       ({ event, what, other }) =>
         event > after &&
         event <= until &&
-        !['observe', 'output', 'exit-reason', 'data-loss', 'preemption'].includes(what) &&
+        !['observe', 'output', 'exit-reason', 'child-crash', 'data-loss', 'preemption'].includes(what) &&
         other === 0,
     );
     const name = faultName(fault);
