@@ -12,7 +12,7 @@ import {
   mergeViolations,
   type RunFindings,
 } from '../../checker/index.ts';
-import { isSameKey } from '../../contract/finding-key.ts';
+import { includesKey } from '../../contract/finding-key.ts';
 import type { Violation } from '../../contract/index.ts';
 import type { Finding } from '../../judge/index.ts';
 import type { Execution } from '../execution.ts';
@@ -103,11 +103,13 @@ function exitsOf({ diagnosis, checker }: Execution, which: 'fatal' | 'allowed'):
 
 /**
  * Links a finding to the stall that caused it, if there is one in the same test. Any stall explains an overdue message.
- * A program's crash loop explains that program's exit.
+ * A program's crash loop explains that program's exit. The key of a loop of its child processes has no status.
  */
 function linkedToStall(finding: Finding, stalls: readonly Finding[]): Finding {
+  const loop = { ...finding.key, name: 'crash-loop' };
+  const loops = typeof loop.status === 'string' ? [loop, { ...loop, status: undefined }] : [loop];
   const isPartOf = ({ key }: Finding) =>
-    finding.check === 'threw' ? isSameKey(key, { ...finding.key, name: 'crash-loop' }) : finding.check === 'overdue';
+    finding.check === 'threw' ? includesKey(loops, key) : finding.check === 'overdue';
   const causes = stalls.filter(({ test, causedBy }) => test === finding.test && causedBy === undefined);
   const stall = finding.causedBy === undefined ? causes.find(isPartOf) : undefined;
   return stall === undefined ? finding : asConsequence(finding, stall, true);
