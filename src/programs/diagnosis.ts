@@ -1,7 +1,7 @@
 /** Finds the cause of a stuck run in the exits, host lookups, connections and output of programs. */
 
 import { defined } from '../base/assert.ts';
-import { itemAt } from '../base/lists.ts';
+import { groupBy, itemAt } from '../base/lists.ts';
 import { getOrCreate } from '../base/maps.ts';
 import type { NodeId, Violation } from '../contract/index.ts';
 import { allowedExitProperty, type ExitRule, type JudgedExits, type ProgramExit } from '../simulator/diagnosis.ts';
@@ -153,37 +153,30 @@ export class ProgramDiagnosis implements Diagnosis {
 
   /** The exit status decides, and the output only explains. The machine itself reports a failure without a supervisor. */
   judgeExits(isAllowed: ExitRule): JudgedExits {
-    const exits = this.#programs
-      .flatMap((node) => [...this.#judgeCrashes(node, isAllowed), ...judgeFinalExit(node)])
-      .sort((one, other) => one.event - other.event);
-    const allowed = exits.filter(({ property }) => property === allowedExitProperty);
-    const groupOf = ({ check, nodes }: ProgramExit) =>
-      `${check} ${itemAt(this.#nodes, itemAt(nodes, 0) - 1).status.name}`;
+    const own = this.#programs.flatMap((node) => [...this.#judgeCrashes(node, isAllowed), ...judgeFinalExit(node)]);
+    const ofChildren = this.#programs.flatMap((node) => judgeChildCrashes(node, own, isAllowed));
     return {
-      fatal: exits.filter(({ property }) => property !== allowedExitProperty),
-      allowed: allowed.filter((exit) => exit === allowed.find((other) => groupOf(other) === groupOf(exit))),
+      fatal: [...own, ...ofChildren].filter(({ property }) => property !== allowedExitProperty).sort(byEvent),
+      allowed: [own, ofChildren].flatMap((exits) => this.#firstAllowed(exits)),
     };
   }
 
-  #judgeCrashes({ id, name, isClient, status }: ProgramNode, isAllowed: ExitRule) {
+  #firstAllowed(exits: readonly ProgramExit[]): readonly ProgramExit[] {
+    const allowed = exits.filter(({ property }) => property === allowedExitProperty).sort(byEvent);
+    const groupOf = ({ check, nodes }: ProgramExit) =>
+      `${check} ${itemAt(this.#nodes, itemAt(nodes, 0) - 1).status.name}`;
+    return groupBy(allowed, groupOf).map(([first]) => first);
+  }
+
+  #judgeCrashes(node: ProgramNode, isAllowed: ExitRule) {
+    const { id, name, status } = node;
     const startupCount = this.#startupCrashCounts.get(id) ?? status.crashes.length;
-    return status.crashes.map(({ isNeverAllowed, ...crash }, index): ProgramExit => {
+    return status.crashes.map(({ isNeverAllowed, cause, ...crash }, index): ProgramExit => {
       const text = `${name} crashes with ${crash.error}`;
       if (isNeverAllowed) return fatalExit(id, crash, text);
-      const allowed = { ...crash, property: allowedExitProperty, nodes: [id] };
-      if (index < startupCount)
-        return {
-          ...allowed,
-          check: 'exit-at-startup',
-          description: `${text}; an exit before the workload starts does not fail the run`,
-        };
-      if (isAllowed({ node: id, isClient }, crash.atUs))
-        return {
-          ...allowed,
-          check: 'exit-after-fault',
-          description: `${text}; an exit after a fault does not fail the run`,
-        };
-      return fatalExit(id, crash, `${text}, without a recent fault on it or on a server that it depends on`);
+      if (index >= startupCount) return judgeByFaults(node, crash, text, isAllowed);
+      const description = `${text}; an exit before the workload starts does not fail the run`;
+      return { ...crash, property: allowedExitProperty, check: 'exit-at-startup', description, nodes: [id] };
     });
   }
 
@@ -201,7 +194,7 @@ export class ProgramDiagnosis implements Diagnosis {
       isClient || harmlessExit === undefined ? [] : `${name} ${harmlessExit}, and was restarted`,
     );
     const crashes = programs.flatMap(({ status }) =>
-      Array.from(status.crashReasons, (reason) => ({ program: status.name, reason })),
+      status.crashReasons.map((reason) => ({ program: status.name, reason })),
     );
     return {
       warnings: [...unknownHostsOf(programs), ...new Set([...warnings, ...failedCommands, ...exits])],
@@ -263,6 +256,35 @@ export class ProgramDiagnosis implements Diagnosis {
   #exitsOf({ id, status }: ProgramNode): number {
     return status.exitCount - (this.#exitsBeforeStall.get(id) ?? 0);
   }
+}
+
+/** Only a fault allows such a crash. Before the workload, a program may exit only because tutti starts it again. */
+function judgeChildCrashes(node: ProgramNode, exits: readonly ProgramExit[], isAllowed: ExitRule) {
+  const { crashes, childCrashes } = node.status;
+  const isFatal = (crash: Crash) =>
+    exits.some(({ event, property }) => event === crash.event && property !== allowedExitProperty);
+  // An exit stands for the crash that it follows. But an allowed exit cannot stand for SIGSEGV, which nothing allows.
+  const judged = new Set(
+    crashes.map((exit) => (exit.cause?.signal === 'SIGSEGV' && !isFatal(exit) ? undefined : exit.cause)),
+  );
+  return childCrashes.all
+    .filter((crash) => !judged.has(crash))
+    .map(({ name, signal, ...rest }) => {
+      const crash = { ...rest, origin: { status: signal } };
+      const text = `${node.name}'s child process ${name} crashes with ${crash.error}`;
+      return signal === 'SIGSEGV' ? fatalExit(node.id, crash, text) : judgeByFaults(node, crash, text, isAllowed);
+    });
+}
+
+function judgeByFaults({ id, isClient }: ProgramNode, crash: Crash, text: string, isAllowed: ExitRule): ProgramExit {
+  if (!isAllowed({ node: id, isClient }, crash.atUs))
+    return fatalExit(id, crash, `${text}, without a recent fault on it or on a server that it depends on`);
+  const description = `${text}; an exit after a fault does not fail the run`;
+  return { ...crash, property: allowedExitProperty, check: 'exit-after-fault', description, nodes: [id] };
+}
+
+function byEvent(one: ProgramExit, other: ProgramExit): number {
+  return one.event - other.event;
 }
 
 function judgeFinalExit({ id, name, isClient, status: { finalExit } }: ProgramNode): readonly ProgramExit[] {

@@ -98,7 +98,7 @@ export type ProgramExit = Omit<Violation, 'key'> & { readonly origin?: ErrorOrig
 export interface JudgedExits {
   /** All exits that fail the run, in order, even if every message has arrived. */
   readonly fatal: readonly ProgramExit[];
-  /** Of each program, the first allowed exit before the workload, and the first after a fault. */
+  /** Of each program, the first allowed exit before the workload, the first after a fault, and the first of a child. */
   readonly allowed: readonly ProgramExit[];
 }
 
@@ -124,7 +124,7 @@ export interface ProgramUsage {
 export interface Remarks {
   /** Likely mistakes in the set-up. */
   readonly warnings: readonly string[];
-  /** The distinct errors with which programs have crashed by themselves, and were restarted. */
+  /** The distinct errors with which programs have crashed by themselves and were restarted, or their children. */
   readonly crashes: readonly { readonly program: string; readonly reason: string }[];
   /** The most entries without a message id that a page has shown at once, and the text of the newest. */
   readonly uncheckedEntries?: { readonly count: number; readonly example: string } | undefined;

@@ -6,7 +6,8 @@ import { changeKinds, type MessageId, type NodeId, type RoomId, type Violation }
 import { commandNameOf } from '../../scenario/command.ts';
 import type { ReadyCheck } from '../../scenario/types.ts';
 import type { ProgramStatus } from '../../simulator/index.ts';
-import type { Exit, Refusal } from './guest.ts';
+import { type ChildCrash, ChildCrashes } from './child-crashes.ts';
+import type { ChildDeath, Exit, Refusal } from './guest.ts';
 import { LastWords, quotable } from './last-words.ts';
 import { Refusals } from './refusals.ts';
 import type { StackFrame } from './stack-frames.ts';
@@ -36,6 +37,7 @@ export interface Crash extends Pick<Violation, 'event' | 'atUs' | 'where'> {
 interface RestartedCrash extends Crash {
   /** SIGSEGV, or SIGABRT after a stop signal. */
   readonly isNeverAllowed: boolean;
+  readonly cause: ChildCrash | undefined;
 }
 
 /** Without a `port`, for a program that may listen on any. */
@@ -61,8 +63,6 @@ export class Diagnostics implements ProgramStatus {
   readonly warnings = new Set<string>();
   /** The durations of the program's timers and timeouts. */
   readonly timersUs = new Set<number>();
-  /** The errors with which it has crashed by itself, and was restarted. */
-  readonly crashReasons = new Set<string>();
   /** Describes the first unexpected exit that counts as no crash, and that a restart followed. */
   harmlessExit: string | undefined;
   /** How often it has exited by itself. */
@@ -74,6 +74,9 @@ export class Diagnostics implements ProgramStatus {
   /** The innermost frame of the error that it has printed before that exit. */
   exitFrame: StackFrame | undefined;
   exitOrigin: ErrorOrigin | undefined;
+  /** The crash of a child process that the latest exit has followed with a failure. */
+  exitCause: ChildCrash | undefined;
+  readonly childCrashes = new ChildCrashes();
   childCrashCount = 0;
   /** The signal of the latest crash of a child process, and the error that was printed before it. */
   childCrashReason: string | undefined;
@@ -140,6 +143,10 @@ export class Diagnostics implements ProgramStatus {
     return (check === undefined || check.kind === 'port') && this.#isListening(check?.port);
   }
 
+  get deliveryCount(): number {
+    return [...this.deliveredIds.values()].reduce((sum, { size }) => sum + size, 0);
+  }
+
   get hasLoggedIn(): boolean {
     return this.loginCount >= this.userCount;
   }
@@ -163,6 +170,15 @@ export class Diagnostics implements ProgramStatus {
     this.#checkFailure = failure;
   }
 
+  /** The distinct errors with which it has crashed by itself and was restarted, and those of its child processes. */
+  get crashReasons(): readonly string[] {
+    const named = new Set(this.crashes.map(({ cause }) => cause));
+    const ofChildren = this.childCrashes.all
+      .filter((crash) => !named.has(crash))
+      .map(({ name, error }) => `its child process ${name} died of ${error}`);
+    return [...new Set([...this.crashes.map(({ error }) => error), ...ofChildren])].slice(0, maxCrashReasons);
+  }
+
   /** The lines of its output that reports quote. */
   get output(): readonly string[] {
     return this.#lastWords.quote();
@@ -178,6 +194,7 @@ export class Diagnostics implements ProgramStatus {
     this.finalExit = undefined;
     this.#lastWordsOfProcess = new LastWords();
     this.#refusals.processStarted();
+    this.childCrashes.processStarted();
     this.hasSucceeded = false;
   }
 
@@ -189,6 +206,7 @@ export class Diagnostics implements ProgramStatus {
   /** The process begins to listen, or gets input. */
   tookOnWork(): void {
     this.#refusals.tookOnWork();
+    this.childCrashes.tookOnWork();
   }
 
   /** The refusal that the process has ended of. */
@@ -239,10 +257,12 @@ export class Diagnostics implements ProgramStatus {
     this.#refusals.printed(text);
   }
 
-  childCrashed(signal: string, isLoop: boolean, atUs: number): void {
+  childCrashed(death: ChildDeath, event: number, atUs: number): void {
+    const { signal, isLoop } = death;
     const error = this.#lastWordsOfProcess.errorBefore(atUs);
     this.childCrashCount++;
     this.childCrashReason = error === undefined ? signal : `${signal} after "${error}"`;
+    this.childCrashes.add({ name: quotable(death.name), signal, error: this.childCrashReason, event, atUs }, death);
     if (!isLoop || this.#hasWarnedOfCrashLoop) return;
     this.#hasWarnedOfCrashLoop = true;
     this.warnings.add(
@@ -250,7 +270,8 @@ export class Diagnostics implements ProgramStatus {
     );
   }
 
-  exited({ code, signal, error }: Exit, isRestarted: boolean, atUs: number): void {
+  exited(exit: Exit, isRestarted: boolean, atUs: number): void {
+    const { code, signal, error } = exit;
     this.hasSucceeded = code === 0 && !isRestarted;
     this.hasCompleted ||= code === 0;
     this.isRunning = false;
@@ -262,11 +283,18 @@ export class Diagnostics implements ProgramStatus {
     this.exitFrame = printed === undefined ? undefined : this.#lastWordsOfProcess.frameBefore(atUs);
     const last = printed ?? this.#lastWordsOfProcess.lineBefore(atUs);
     const addsNothing = last === undefined || last === this.exitReason || thrown !== undefined;
-    this.exitDescription = addsNothing ? this.exitReason : `${this.exitReason} after it printed "${last}"`;
+    const child = this.childCrashes.behind(exit, atUs);
+    const before = [
+      ...(child === undefined ? [] : [`its child process ${child.name} died of ${child.signal}`]),
+      ...(addsNothing ? [] : [`it printed "${last}"`]),
+    ];
+    this.exitCause = child;
+    this.exitDescription = before.length === 0 ? this.exitReason : `${this.exitReason} after ${before.join(' and ')}`;
   }
 
-  crashed(crash: RestartedCrash): void {
-    this.crashes.push(crash);
-    if (this.crashReasons.size < maxCrashReasons) this.crashReasons.add(crash.error);
+  /** Such an exit fails the run if it has a cause, so it stands for that crash. */
+  endedForGood(exit: Crash): void {
+    this.finalExit = exit;
+    if (this.exitCause !== undefined) this.childCrashes.dropLatest();
   }
 }

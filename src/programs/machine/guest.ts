@@ -59,6 +59,17 @@ export interface Refusal {
   readonly errorText: string;
 }
 
+/** A descendant of the program has died of a signal that reports a bug. */
+export interface ChildDeath {
+  /** Of its binary. */
+  readonly name: string;
+  readonly signal: string;
+  readonly pid: number;
+  readonly parentId: number;
+  /** So many have crashed in a row that the next start is delayed. */
+  readonly isLoop: boolean;
+}
+
 export interface ProcessCalls {
   /** A random number in [0, 1), derived from the seed, `name` and the call count. Shrinking sets it to 0. */
   random(name: string): number;
@@ -74,8 +85,9 @@ export interface ProcessCalls {
   recordTimeoutDuration(durationUs: number): void;
   /** Timers that were set at the top frame of `stack` have fired about `count` more times. */
   recordTimerFirings(stack: string, count: number): void;
-  /** `signal` has ended a child process. `isLoop`: so many have crashed in a row that the next start is delayed. */
-  recordChildCrash(signal: string, isLoop: boolean): void;
+  recordChildCrash(death: ChildDeath): void;
+  /** At all clients of the run so far. It grows while the system works. */
+  countDeliveries(): number;
   /** The program uses something that may differ between runs. Reports show each warning once. */
   warn(description: string): void;
   /** Reports show the refusal as a warning. If the process ends of it, that is an error in the setup. */

@@ -317,7 +317,7 @@ export class ProgramMachine implements Machine<Packet> {
 
   #processCalls(): ProcessCalls {
     const { random, observe } = this.#host;
-    const { diagnostics } = this.#options;
+    const { diagnostics, allDiagnostics = [] } = this.#options;
     return {
       random,
       startWork: (name) => ({ draw: random(name), heldUs: this.#host.takeStep('thread-pool') }),
@@ -332,7 +332,11 @@ export class ProgramMachine implements Machine<Packet> {
         const place = runUnguarded(() => callSite(this.#withRealPaths({ stack })));
         if (place !== undefined) diagnostics.usage.timersFired(place, count);
       },
-      recordChildCrash: (signal, isLoop) => diagnostics.childCrashed(signal, isLoop, this.#host.nowUs()),
+      recordChildCrash: (death) => {
+        this.#host.traceChildCrash?.(death.name, death.signal);
+        diagnostics.childCrashed(death, this.#host.event(), this.#host.nowUs());
+      },
+      countDeliveries: () => allDiagnostics.reduce((sum, { deliveryCount }) => sum + deliveryCount, 0),
       warn: (description) => void diagnostics.warnings.add(description),
       recordRefusal: (refusal) => diagnostics.refused(refusal),
       reportViolation: (kind, description, error) =>
@@ -420,7 +424,7 @@ export class ProgramMachine implements Machine<Packet> {
       ...(where && { where }),
     };
     if (restartUs === undefined) {
-      diagnostics.finalExit = crash;
+      diagnostics.endedForGood(crash);
       this.#reportFailure(exit);
       return;
     }
@@ -428,7 +432,7 @@ export class ProgramMachine implements Machine<Packet> {
     const fatalSignals = isRequested ? ['SIGSEGV', 'SIGABRT'] : ['SIGSEGV'];
     const isNeverAllowed = fatalSignals.some((name) => isEndedBy(exit, name));
     const isCrash = isRequested ? hasFailed && isNeverAllowed : hasFailed;
-    if (isCrash) diagnostics.crashed({ ...crash, isNeverAllowed });
+    if (isCrash) diagnostics.crashes.push({ ...crash, isNeverAllowed, cause: diagnostics.exitCause });
     else if (!isRequested) diagnostics.harmlessExit ??= 'exited by itself with code 0';
     else if (exit.error !== undefined) diagnostics.harmlessExit ??= `exited during its shutdown with ${crash.error}`;
     host.exit({ restartUs, hasFailed, isRequested });

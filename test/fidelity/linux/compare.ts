@@ -53,6 +53,8 @@ interface CompareOptions extends CompileOptions, Pick<LoneOptions, 'within' | 'p
   readonly seeds?: readonly number[];
   /** A command that starts the program on the real kernel. */
   readonly launcher?: readonly string[];
+  /** The signals of which child processes die on purpose. Each is a finding. */
+  readonly childCrashes?: readonly string[];
 }
 
 /** Expects that the program prints the same lines in both, and exits with 0. It may write to its working directory. */
@@ -72,9 +74,12 @@ export function expectSameOutput(file: string, options: CompareOptions = {}): re
   expect({ status: real.status, stderr: real.stderr }, 'the real kernel').toEqual({ status: 0, stderr: '' });
   const expected = linesOf(real.stdout);
   expect(expected, 'the output on the real kernel').not.toEqual([]);
+  const findings = (options.childCrashes ?? []).map((status) =>
+    expect.objectContaining({ key: { name: 'threw', program: 'main', status } }),
+  );
   for (const { lines, ending, result } of runs) {
     const simulated = { lines, findings: result.findings, hasEnded: ending !== undefined };
-    expect(simulated, `seed ${result.seed}`).toEqual({ lines: expected, findings: [], hasEnded: true });
+    expect(simulated, `seed ${result.seed}`).toEqual({ lines: expected, findings, hasEnded: true });
   }
   return expected;
 }

@@ -3,12 +3,11 @@ import { runAlone } from '../../support/single-program.ts';
 import { compile, describeLinux, expectSameOutput } from './compare.ts';
 
 describeLinux('signals, time and process state behave as on Linux', ['gcc'], () => {
-  it.each(['signals.c', 'children.c', 'stop-signals.c', 'timers.c', 'ipc.c', 'robust-futexes.c', 'system.c'])(
-    '%s',
-    (file) => {
-      expectSameOutput(file, { seeds: [1, 2] });
-    },
-  );
+  it('signals.c', () => void expectSameOutput('signals.c', { seeds: [1, 2], childCrashes: ['SIGSEGV', 'SIGABRT'] }));
+
+  it.each(['children.c', 'stop-signals.c', 'timers.c', 'ipc.c', 'robust-futexes.c', 'system.c'])('%s', (file) => {
+    expectSameOutput(file, { seeds: [1, 2] });
+  });
 
   it('loops on the clock and on sched_yield end soon', () => {
     const { lines } = runAlone(compile('short-loops.c'), 'main', { key: 'exec' });

@@ -3,12 +3,8 @@
  * Each round takes milliseconds of virtual time and far more wall time, so a fault of minutes would take hours.
  * `RestartBackoff` does the same for the main process.
  */
-import { constants } from 'node:os';
-import type { Kernel, Process } from '../kernel/kernel.ts';
+import type { Kernel } from '../kernel/kernel.ts';
 import type { Blocking } from '../kernel/wait.ts';
-
-/** Signals that report a bug or a failed assertion. Parents send others, such as SIGQUIT, to stop their children. */
-const crashSignals = ['SIGABRT', 'SIGBUS', 'SIGFPE', 'SIGILL', 'SIGSEGV', 'SIGTRAP'] as const;
 
 /** This much time without a crash or a backoff resets the crash count. */
 const stableNs = 5e9;
@@ -20,21 +16,23 @@ export class ForkBackoff {
   readonly #kernel: Kernel;
   #crashes = 0;
   #endNs = 0;
+  #deliveryCount = 0;
 
   constructor(kernel: Kernel) {
     this.#kernel = kernel;
   }
 
-  onProcessExit({ status }: Process): void {
-    const { clock, machine, processes } = this.#kernel;
-    const signal = crashSignals.find(
-      (name) => status && 'signal' in status && status.signal === constants.signals[name],
-    );
-    if (signal === undefined || processes.size === 0) return;
-    this.#crashes = clock.nowNs - this.#endNs < stableNs ? this.#crashes + 1 : 1;
+  /** Returns whether so many children have crashed in a row that the next fork(2) is delayed. */
+  countCrash(): boolean {
+    const { clock, machine } = this.#kernel;
+    // A system that still delivers is in no loop. Delays would stall a server that starts a helper for each message.
+    const deliveryCount = machine.process.countDeliveries();
+    const isInRow = clock.nowNs - this.#endNs < stableNs && deliveryCount === this.#deliveryCount;
+    this.#deliveryCount = deliveryCount;
+    this.#crashes = isInRow ? this.#crashes + 1 : 1;
     const doublings = Math.min(this.#crashes - crashesWithoutBackoff - 1, 30);
     this.#endNs = clock.nowNs + (doublings < 0 ? 0 : Math.min(minBackoffNs * (1 << doublings), maxBackoffNs));
-    machine.process.recordChildCrash(signal, doublings >= 0);
+    return doublings >= 0;
   }
 
   *wait(): Blocking<void> {
