@@ -6,8 +6,10 @@ import { changeKinds, type MessageId, type NodeId, type RoomId, type Violation }
 import { commandNameOf } from '../../scenario/command.ts';
 import type { ReadyCheck } from '../../scenario/types.ts';
 import type { ProgramStatus } from '../../simulator/index.ts';
-import type { Exit, Refusal } from './guest.ts';
+import { type ChildCrash, ChildCrashes } from './child-crashes.ts';
+import type { ChildDeath, Exit, Refusal } from './guest.ts';
 import { LastWords, quotable } from './last-words.ts';
+import { Refusals } from './refusals.ts';
 import type { StackFrame } from './stack-frames.ts';
 import { Usage } from './usage.ts';
 
@@ -35,6 +37,7 @@ export interface Crash extends Pick<Violation, 'event' | 'atUs' | 'where'> {
 interface RestartedCrash extends Crash {
   /** SIGSEGV, or SIGABRT after a stop signal. */
   readonly isNeverAllowed: boolean;
+  readonly cause: ChildCrash | undefined;
 }
 
 /** Without a `port`, for a program that may listen on any. */
@@ -60,8 +63,6 @@ export class Diagnostics implements ProgramStatus {
   readonly warnings = new Set<string>();
   /** The durations of the program's timers and timeouts. */
   readonly timersUs = new Set<number>();
-  /** The errors with which it has crashed by itself, and was restarted. */
-  readonly crashReasons = new Set<string>();
   /** Describes the first unexpected exit that counts as no crash, and that a restart followed. */
   harmlessExit: string | undefined;
   /** How often it has exited by itself. */
@@ -73,6 +74,9 @@ export class Diagnostics implements ProgramStatus {
   /** The innermost frame of the error that it has printed before that exit. */
   exitFrame: StackFrame | undefined;
   exitOrigin: ErrorOrigin | undefined;
+  /** The crash of a child process that the latest exit has followed with a failure. */
+  exitCause: ChildCrash | undefined;
+  readonly childCrashes = new ChildCrashes();
   childCrashCount = 0;
   /** The signal of the latest crash of a child process, and the error that was printed before it. */
   childCrashReason: string | undefined;
@@ -124,7 +128,7 @@ export class Diagnostics implements ProgramStatus {
   #hasWarnedOfCrashLoop = false;
   readonly #lastWords = new LastWords();
   #lastWordsOfProcess = new LastWords();
-  readonly #refusalsOfProcess = new Map<string, Refusal>();
+  readonly #refusals = new Refusals();
 
   constructor(name: string, isListening: (port?: number) => boolean, usage = new Usage(), readyCheck?: ReadyCheck) {
     this.readyCheck = readyCheck;
@@ -137,6 +141,10 @@ export class Diagnostics implements ProgramStatus {
     const check = this.readyCheck;
     if (this.hasSucceeded || this.hasPassedCheck) return true;
     return (check === undefined || check.kind === 'port') && this.#isListening(check?.port);
+  }
+
+  get deliveryCount(): number {
+    return [...this.deliveredIds.values()].reduce((sum, { size }) => sum + size, 0);
   }
 
   get hasLoggedIn(): boolean {
@@ -162,6 +170,15 @@ export class Diagnostics implements ProgramStatus {
     this.#checkFailure = failure;
   }
 
+  /** The distinct errors with which it has crashed by itself and was restarted, and those of its child processes. */
+  get crashReasons(): readonly string[] {
+    const named = new Set(this.crashes.map(({ cause }) => cause));
+    const ofChildren = this.childCrashes.all
+      .filter((crash) => !named.has(crash))
+      .map(({ name, error }) => `its child process ${name} died of ${error}`);
+    return [...new Set([...this.crashes.map(({ error }) => error), ...ofChildren])].slice(0, maxCrashReasons);
+  }
+
   /** The lines of its output that reports quote. */
   get output(): readonly string[] {
     return this.#lastWords.quote();
@@ -176,24 +193,28 @@ export class Diagnostics implements ProgramStatus {
     this.isRunning = true;
     this.finalExit = undefined;
     this.#lastWordsOfProcess = new LastWords();
-    this.#refusalsOfProcess.clear();
+    this.#refusals.processStarted();
+    this.childCrashes.processStarted();
     this.hasSucceeded = false;
   }
 
   refused(refusal: Refusal): void {
     this.warnings.add(refusal.description);
-    this.#refusalsOfProcess.set(refusal.errorText, refusal);
+    this.#refusals.add(refusal);
   }
 
-  /**
-   * The refusal that the error of this exit names. A program may catch a refusal, and then fail for another reason, so
-   * the time alone proves nothing.
-   */
+  /** The process begins to listen, or gets input. */
+  tookOnWork(): void {
+    this.#refusals.tookOnWork();
+    this.childCrashes.tookOnWork();
+  }
+
+  /** The refusal that the process has ended of. */
   refusalBehind({ code, error }: Exit, atUs: number): Refusal | undefined {
+    if (error !== undefined) return this.#refusals.namedIn(error.printed ?? error.message);
     const words = this.#lastWordsOfProcess;
     const printed = code === 0 ? undefined : (words.errorBefore(atUs) ?? words.lineBefore(atUs));
-    const text = error === undefined ? printed : (error.printed ?? error.message);
-    return [...this.#refusalsOfProcess.values()].find(({ errorText }) => text?.includes(errorText));
+    return printed === undefined ? undefined : this.#refusals.behindLastWords(printed);
   }
 
   stepFailed(step: string, reason: string): void {
@@ -233,12 +254,15 @@ export class Diagnostics implements ProgramStatus {
   printed(text: string, atUs: number): void {
     this.#lastWords.add(text, atUs);
     this.#lastWordsOfProcess.add(text, atUs);
+    this.#refusals.printed(text);
   }
 
-  childCrashed(signal: string, isLoop: boolean, atUs: number): void {
+  childCrashed(death: ChildDeath, event: number, atUs: number): void {
+    const { signal, isLoop } = death;
     const error = this.#lastWordsOfProcess.errorBefore(atUs);
     this.childCrashCount++;
     this.childCrashReason = error === undefined ? signal : `${signal} after "${error}"`;
+    this.childCrashes.add({ name: quotable(death.name), signal, error: this.childCrashReason, event, atUs }, death);
     if (!isLoop || this.#hasWarnedOfCrashLoop) return;
     this.#hasWarnedOfCrashLoop = true;
     this.warnings.add(
@@ -246,7 +270,8 @@ export class Diagnostics implements ProgramStatus {
     );
   }
 
-  exited({ code, signal, error }: Exit, isRestarted: boolean, atUs: number): void {
+  exited(exit: Exit, isRestarted: boolean, atUs: number): void {
+    const { code, signal, error } = exit;
     this.hasSucceeded = code === 0 && !isRestarted;
     this.hasCompleted ||= code === 0;
     this.isRunning = false;
@@ -258,11 +283,18 @@ export class Diagnostics implements ProgramStatus {
     this.exitFrame = printed === undefined ? undefined : this.#lastWordsOfProcess.frameBefore(atUs);
     const last = printed ?? this.#lastWordsOfProcess.lineBefore(atUs);
     const addsNothing = last === undefined || last === this.exitReason || thrown !== undefined;
-    this.exitDescription = addsNothing ? this.exitReason : `${this.exitReason} after it printed "${last}"`;
+    const child = this.childCrashes.behind(exit, atUs);
+    const before = [
+      ...(child === undefined ? [] : [`its child process ${child.name} died of ${child.signal}`]),
+      ...(addsNothing ? [] : [`it printed "${last}"`]),
+    ];
+    this.exitCause = child;
+    this.exitDescription = before.length === 0 ? this.exitReason : `${this.exitReason} after ${before.join(' and ')}`;
   }
 
-  crashed(crash: RestartedCrash): void {
-    this.crashes.push(crash);
-    if (this.crashReasons.size < maxCrashReasons) this.crashReasons.add(crash.error);
+  /** Such an exit fails the run if it has a cause, so it stands for that crash. */
+  endedForGood(exit: Crash): void {
+    this.finalExit = exit;
+    if (this.exitCause !== undefined) this.childCrashes.dropLatest();
   }
 }
