@@ -39,6 +39,8 @@ export interface InjectedFault {
   readonly atUs: number;
   readonly after: number;
   readonly until: number;
+  /** The nodes that the fault has hit. */
+  readonly nodes: readonly NodeId[];
 }
 
 /**
@@ -438,7 +440,8 @@ export class Nemesis {
     assert(simulator.runningHost === undefined, 'a fault is injected between two handlers');
     const after = simulator.events;
     if (!kindOf(step).inject(step, injection)) return false;
-    this.#injectedFaults.push({ step, fault, when, atUs: simulator.nowUs, after, until: simulator.events });
+    const nodes = injection.draw.hitNodes;
+    this.#injectedFaults.push({ step, fault, when, atUs: simulator.nowUs, after, until: simulator.events, nodes });
     return true;
   }
 

@@ -23,7 +23,15 @@ const allNodes: Target = { kind: 'all', role: 'node' };
 const ringPositions = 65_536;
 
 /** Returns the directed links that the partition affects. The list is empty if one side has no nodes. */
-export function linksOf(cut: CutShape, { context, draw }: InjectionContext): readonly OneWayLinks[] {
+export function linksOf(cut: CutShape, injection: InjectionContext): readonly OneWayLinks[] {
+  const links = linksOfShape(cut, injection);
+  // An isolation hits only the isolated nodes, which are the senders of its first links.
+  const isIsolation = cut.kind === 'isolate' || cut.kind === 'zone';
+  injection.draw.hitNodes = isIsolation ? (links[0]?.[0] ?? []) : links.flat(2);
+  return links;
+}
+
+function linksOfShape(cut: CutShape, { context, draw }: InjectionContext): readonly OneWayLinks[] {
   switch (cut.kind) {
     case 'isolate':
       return between(cut.target, allNodes, draw);

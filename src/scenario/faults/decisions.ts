@@ -8,7 +8,7 @@ import { type FaultDecision, type FaultId, ruleName, uniformBelow } from '../../
 import { isSingleNode, type Target } from '../values/targets.ts';
 import type { Range } from '../values/units.ts';
 import type { FaultContext } from './context.ts';
-import type { FaultTarget } from './control.ts';
+import { type FaultTarget, idsOf } from './control.ts';
 import type { IsEligible } from './target-resolver.ts';
 
 /** One fault of the adversary, which chooses its nodes, and may end it early. */
@@ -18,6 +18,8 @@ export interface AdversaryFault {
 }
 
 export class FaultDecisions {
+  /** The nodes that the fault hits: its target, unless `linksOf` has replaced that with the ends of its links. */
+  hitNodes: readonly NodeId[] = [];
   readonly #context: FaultContext;
   readonly #fault: FaultId;
   readonly #ofAdversary: AdversaryFault | undefined;
@@ -42,8 +44,13 @@ export class FaultDecisions {
 
   /** Resolves the target to the nodes that currently match it and are eligible. */
   nodes(target: Target, isEligible: IsEligible = () => true, name = 'target'): readonly FaultTarget[] {
-    if (target.kind === 'chosen') return this.#chosenNodes(name).filter(isEligible);
-    return this.#context.targets.resolve(target, this.#decisionOf(name), isEligible);
+    if (target.kind === 'chosen') return this.#hit(this.#chosenNodes(name).filter(isEligible));
+    return this.#hit(this.#context.targets.resolve(target, this.#decisionOf(name), isEligible));
+  }
+
+  #hit(nodes: readonly FaultTarget[]): readonly FaultTarget[] {
+    this.hitNodes = idsOf(nodes);
+    return nodes;
   }
 
   /**
@@ -58,7 +65,7 @@ export class FaultDecisions {
   /** Like `nodes`, but treats each virtual user of a client process as a separate node. */
   users(target: Target, isEligible: IsEligible): readonly FaultTarget[] {
     if (target.kind === 'chosen') return this.nodes(target, isEligible);
-    return this.#context.userTargets.resolve(target, this.#decisionOf('target'), isEligible);
+    return this.#hit(this.#context.userTargets.resolve(target, this.#decisionOf('target'), isEligible));
   }
 
   /** Makes the random decision `name`. `draw` converts a random 32-bit word into the decision's value. */
