@@ -1,13 +1,14 @@
 /**
  * An entry is a key with a set of fault classes, such as "lost after power-loss". A search reports entries, and a line
- * of `known` or a failure file stands for one. `covers` is the only rule that matches findings to them.
+ * of `known` or a failure file stands for one. `covers` is the only rule that matches findings to them. A line of
+ * `known` may also have a scope, which `isInScope` checks.
  */
 
 import { byTimestamp, describeStatus } from '../checker/index.ts';
 import { type FindingKey, isSameKey } from '../contract/finding-key.ts';
 import type { FaultClass } from '../scenario/index.ts';
-import type { FaultSet } from '../scenario/known.ts';
-import { type Finding, isUnwaived, type Judgement } from './verdict.ts';
+import type { FaultSet, KnownScope } from '../scenario/known.ts';
+import { type Finding, isUnwaived, type Judgement, type ScopeFacts } from './verdict.ts';
 
 export interface EntryId {
   readonly key: FindingKey;
@@ -31,6 +32,23 @@ function hasClass(faults: FaultSet, faultClass: FaultClass): boolean {
   return faults.includes(faultClass) || (faultClass === 'power-loss' && faults.includes('posix-power-loss'));
 }
 
+/** `at` needs at least one fault, so that a line about the faults of one program never accepts a loss without a fault. */
+export function isInScope({ at, served }: KnownScope, finding: ScopeFacts): boolean {
+  if (served !== undefined && served !== finding.served) return false;
+  if (at === undefined) return true;
+  const { hits = [] } = finding;
+  return hits.length > 0 && hits.every((groups) => groups.some((group) => at.includes(group)));
+}
+
+/** Whether the scope of a line excludes a recorded finding. An old file lacks the facts, so no scope excludes it. */
+export function excludes(scope: KnownScope | undefined, recorded: ScopeFacts): boolean {
+  return scope !== undefined && recorded.hits !== undefined && !isInScope(scope, recorded);
+}
+
+export function scopeOfWaiver({ waiver }: Pick<Finding, 'waiver'>): KnownScope | undefined {
+  return waiver?.by === 'known' ? waiver.scope : undefined;
+}
+
 /**
  * Selects the findings of one judged run that count toward entries, including waived ones. A certain consequence shows
  * no further bug. After a broken invariant or contract anything may go wrong, so later findings count only if that
@@ -47,9 +65,17 @@ export function findingsToReport({ findings }: Pick<Judgement, 'findings'>): rea
   return findingsWithEntry(findings).filter(isUnwaived);
 }
 
-/** Whether the entry covers one of the findings. A finding after a breach counts too, since a breach is no fix. */
-export function occursIn({ findings }: Pick<Judgement, 'findings'>, entry: EntryId): boolean {
-  return findings.some((finding) => !finding.causedBy?.isCertain && covers(entry, finding));
+/**
+ * Whether the entry covers one of the findings. A finding after a breach counts too, since a breach is no fix. An
+ * accepted finding does not count if the scope of its line tells it from the entry:
+ *
+ * 1. `known` accepts "lost after crashes" at db.
+ * 2. A search finds "lost after crashes" at api, and the user fixes that bug.
+ * 3. The run of that failure also crashes db, and still loses a message there. That is not the recorded finding.
+ */
+export function occursIn({ findings }: Pick<Judgement, 'findings'>, entry: EntryId & ScopeFacts): boolean {
+  const own = findings.filter((finding) => !finding.causedBy?.isCertain && covers(entry, finding));
+  return own.some((finding) => !excludes(scopeOfWaiver(finding), entry));
 }
 
 /** `lost after power-loss`, `not delivered without a fault`, `api threw in parse with exit code 1 after crashes`. */

@@ -3,6 +3,7 @@
 import { distinctKeys, type FindingKey, isSameKey } from '../contract/finding-key.ts';
 import type { Violation } from '../contract/index.ts';
 import type { FaultClass } from '../scenario/index.ts';
+import type { KnownScope, Served } from '../scenario/known.ts';
 
 /**
  * `failed` if a finding is not waived. Otherwise `inconclusive` if something could not be checked, or else `passed`.
@@ -13,15 +14,29 @@ export type Verdict = 'passed' | 'failed' | 'inconclusive';
  * Why a finding does not fail its run:
  *
  * - `expect`: the scenario's `expect` names the finding.
- * - `known`: this entry of the scenario's `known` list accepts it. Entries count from 0.
+ * - `known`: this entry of the scenario's `known` list accepts it. Entries count from 0. `scope` is set if the
+ *   entry has one.
  * - `base`: the comparison with the base revision has not shown that it is new or worse.
  */
-export type Waiver = { readonly by: 'expect' | 'base' } | { readonly by: 'known'; readonly entry: number };
+export type Waiver =
+  | { readonly by: 'expect' | 'base' }
+  | { readonly by: 'known'; readonly entry: number; readonly scope?: KnownScope };
+
+/** The facts about a finding that the scope of a line of `known` is compared with. */
+export interface ScopeFacts {
+  /**
+   * For each fault of the finding's test, the programs, tiers or roles that it has hit. Equal lists appear once. Faults of
+   * the whole system, such as `network.loss`, are left out. Undefined for a log, and in a file of format 9.
+   */
+  readonly hits?: readonly (readonly string[])[] | undefined;
+  /** Set for the key `stuck`. */
+  readonly served?: Served | undefined;
+}
 
 /**
  * A violation with its context in the run, as plain data. Results, failure files and JSON reports all use this form.
  */
-export interface Finding extends Violation {
+export interface Finding extends Violation, ScopeFacts {
   /** The name of the test that the finding is attributed to. Null outside of tests. */
   readonly test: string | null;
   /**

@@ -63,7 +63,7 @@ export function checkNames(
   }
   for (const name of source.keysAt(['topology', 'tiers'])) check.checkTier(name);
   for (const name of source.keysAt(['topology', 'capacity']))
-    check.checkInProtocol(name, ['topology', 'capacity', name], ({ tiers = [] }) => [...tiers, ...roles], 'group');
+    check.checkInProtocol(name, ['topology', 'capacity', name], groupsOf, 'group');
   const sometimes = (parts.sometimes ?? []).filter((name, index) =>
     check.checkInProtocol(name, ['sometimes', index], ...sometimesName(name)),
   );
@@ -86,9 +86,14 @@ export function checkNames(
     check.checkKnown(name, ['expect', 'violated', index], [...findingKinds, ...names.properties], 'finding');
   }
   const programs = (parts.programs ?? []).map(({ name }) => name);
-  for (const [index, { key }] of isUnknownProtocol ? [] : (parts.known ?? []).entries()) {
+  for (const [index, { key, at = [] }] of isUnknownProtocol ? [] : (parts.known ?? []).entries()) {
     check.checkKnown(key.name, ['known', index, 'finding'], names.findings, 'finding');
     if (key.program !== undefined) check.checkKnown(key.program, ['known', index, 'program'], programs, 'program');
+    for (const [nth, name] of at.entries()) {
+      const path = ['known', index, 'at', nth];
+      if (parts.programs === undefined) check.checkInEither(name, path, groupsOf, 'group');
+      else check.checkKnown(name, path, programs, 'program');
+    }
   }
   const protocol = replacement ?? parts.protocol ?? '';
   const { errors, ignored } = check;
@@ -96,6 +101,8 @@ export function checkNames(
 }
 
 type NamesOf = (protocol: ProtocolNames) => readonly string[];
+
+const groupsOf: NamesOf = ({ tiers = [] }) => [...tiers, ...roles];
 
 const sometimesName = (name: string) =>
   [({ sometimes = [name] }: ProtocolNames) => sometimes, '"sometimes" name'] as const;

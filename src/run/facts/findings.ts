@@ -18,8 +18,10 @@ import type { Finding } from '../../judge/index.ts';
 import type { Execution } from '../execution.ts';
 import type { StuckReason } from '../stuck.ts';
 import { earlierFaultsOf } from './earlier-faults.ts';
-import { classesAtFinalCrash, isRevealedByFinalCrash } from './final-crash.ts';
+import { classesAtFinalCrash, isRevealedByFinalCrash, isStorageClass } from './final-crash.ts';
+import { distinctHits, FaultHits } from './hits.ts';
 import { onsetOf } from './onset.ts';
+import { servedAt } from './served.ts';
 import { testOf } from './test.ts';
 
 interface ExecutionFindings extends Omit<RunFindings, 'violations'> {
@@ -49,7 +51,7 @@ export function findingsOf(execution: Execution): ExecutionFindings {
 }
 
 /**
- * Gives all findings with the same message and key the test and the fault classes of the first one:
+ * Gives all findings with the same message and key the test, the fault classes and the hits of the first one:
  *
  * 1. c1 retries m1 after a disconnect, and the server stores m1 twice.
  * 2. c2 gets m1 twice.
@@ -61,13 +63,14 @@ function asFirstSighted(findings: readonly Finding[]): readonly Finding[] {
   for (const finding of findings.toSorted(byTimestamp)) firstOf(finding);
   return findings.map((finding) => {
     if (finding.messageId === undefined) return finding;
-    const { test, faults } = firstOf(finding);
-    return { ...finding, test, faults };
+    const { test, faults, hits } = firstOf(finding);
+    return { ...finding, test, faults, hits };
   });
 }
 
+/** The result has the hits of all findings, so that a line of `known` that accepts the first hides no other. */
 function asOneFinding(group: readonly Finding[]): Finding {
-  const first = itemAt(group, 0);
+  const first = { ...itemAt(group, 0), hits: distinctHits(group.flatMap(({ hits = [] }) => hits)) };
   return first.check === 'threw' && group.length > 1 ? { ...first, exitCount: group.length } : first;
 }
 
@@ -78,18 +81,25 @@ export function allowedExitsOf(execution: Execution): readonly Finding[] {
 }
 
 /**
- * Returns a function that turns a violation into a finding, by adding its test and the fault classes injected before
- * it. `shown` is the time at which the run detected the violation.
+ * Returns a function that turns a violation into a finding, by adding its test, the fault classes injected before
+ * it, and the facts for `known`. `shown` is the time at which the run detected the violation.
  */
 function identifierOf(execution: Execution) {
   const tests = execution.phases.tests.results();
   const faultsBefore = earlierFaultsOf(execution);
+  let faultHits: FaultHits | undefined;
   return (violation: Violation, shown: Pick<Violation, 'event' | 'atUs'> = violation): Finding => {
     const times = { beganUs: onsetOf(violation, execution) ?? shown.atUs, shownUs: shown.atUs };
     const test = testOf(violation, times, tests, execution);
     const earlier = faultsBefore(shown);
-    const faults = isRevealedByFinalCrash(violation, times, execution) ? classesAtFinalCrash(earlier) : earlier;
-    return { ...violation, test, faults, waiver: null };
+    const isRevealed = isRevealedByFinalCrash(violation, times, execution);
+    const faults = isRevealed ? classesAtFinalCrash(earlier) : earlier;
+    faultHits ??= new FaultHits(execution, tests);
+    const isOfFinalCrash = isRevealed && !faults.some(isStorageClass);
+    const ofFaults = isOfFinalCrash ? faultHits.ofFinalCrash() : faultHits.ofTest(test, shown.atUs);
+    const hits = faults.length === 0 ? [] : ofFaults;
+    const served = violation.key.name === 'stuck' && { served: servedAt(shown.atUs, execution) };
+    return { ...violation, test, faults, hits, ...served, waiver: null };
   };
 }
 

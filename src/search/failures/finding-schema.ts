@@ -4,6 +4,7 @@ import { z } from 'zod';
 import { exemptionReasons } from '../../checker/index.ts';
 import { findingKinds } from '../../contract/index.ts';
 import { faultClasses } from '../../scenario/index.ts';
+import { servedValues } from '../../scenario/known.ts';
 
 const countSchema = z.int().nonnegative();
 
@@ -16,9 +17,26 @@ export const findingKeySchema = z
   })
   .describe("the key that identifies a finding, as used in a scenario's `known` list");
 
+const servedSchema = z.enum(servedValues).optional().describe('for stuck: how far new messages still got');
+
+export const scopeSchema = z.strictObject({ at: z.array(z.string()).readonly().optional(), served: servedSchema });
+
+export const scopeFactFields = {
+  hits: z
+    .array(z.array(z.string()).readonly())
+    .readonly()
+    .optional()
+    .describe("for each fault of the finding's test, the programs or tiers that it has hit"),
+  served: servedSchema,
+};
+
 const waiverSchema = z.union([
   z.strictObject({ by: z.enum(['expect', 'base']) }),
-  z.strictObject({ by: z.literal('known'), entry: countSchema.describe('index in `known`') }),
+  z.strictObject({
+    by: z.literal('known'),
+    entry: countSchema.describe('index in `known`'),
+    scope: scopeSchema.exactOptional(),
+  }),
 ]);
 
 const differenceSchema = z
@@ -41,6 +59,7 @@ export const findingSchema = z.object({
   notes: z.array(z.string()).readonly().exactOptional().describe('further facts, and remedies'),
   test: z.string().nullable(),
   faults: z.array(z.enum(faultClasses)).readonly().describe('the fault classes that were injected before the finding'),
+  ...scopeFactFields,
   waiver: waiverSchema.nullable(),
   causedBy: z
     .strictObject({ key: findingKeySchema, isCertain: z.boolean() })

@@ -1,7 +1,8 @@
 import { expect, it } from 'vitest';
 import { type EntryId, findingsWithEntry, nameOfEntry } from '../../../src/judge/index.ts';
-import { knownWaiver } from '../../../src/judge/known.ts';
-import type { FaultSet, KnownFinding } from '../../../src/scenario/known.ts';
+import { knownWaiver, scopeOf } from '../../../src/judge/known.ts';
+import type { ScopeFacts } from '../../../src/judge/verdict.ts';
+import type { FaultSet, KnownFinding, KnownScope } from '../../../src/scenario/known.ts';
 import { violationOf } from '../../support/results.ts';
 
 const finding = violationOf('persisted/lost');
@@ -26,6 +27,31 @@ it.each<[KnownFinding['faults'], FaultSet, boolean]>([
 it('names the first entry that has the key and a fitting set', () => {
   const known = [{ ...entryOf('any'), key: { name: 'other' } }, entryOf(['clocks']), entryOf(['deploys'])];
   expect(knownWaiver(known, { ...finding, faults: ['deploys'] })).toEqual({ by: 'known', entry: 2 });
+});
+
+it.each<[KnownScope, ScopeFacts, boolean]>([
+  [{}, { hits: [['api']], served: 'none' }, true],
+  [{ at: ['db'] }, { hits: [['db']] }, true],
+  [{ at: ['db'] }, { hits: [['api', 'db'], ['db']] }, true],
+  [{ at: ['db'] }, { hits: [['api'], ['db']] }, false],
+  [{ at: ['api', 'db'] }, { hits: [['api'], ['db']] }, true],
+  [{ at: ['db'] }, { hits: [] }, false],
+  [{ at: ['db'] }, {}, false],
+  [{ served: 'some' }, { served: 'some' }, true],
+  [{ served: 'some' }, { served: 'senders' }, false],
+  [{ served: 'some' }, { served: 'none' }, false],
+])('a line with %j waives a finding with %j: %s', (scope, facts, isWaived) => {
+  expect(knownWaiver([{ ...entryOf('any'), ...scope }], { ...finding, ...facts }) !== null).toBe(isWaived);
+});
+
+it('prefers the narrowest line, so that a wider one does not make it look stale', () => {
+  const known = [entryOf('any'), { ...entryOf('any'), at: ['api', 'db'] }, { ...entryOf('any'), at: ['db'] }];
+  expect(knownWaiver(known, { ...finding, hits: [['db']] })).toEqual({ by: 'known', entry: 2, scope: { at: ['db'] } });
+});
+
+it('the scope of findings has all their hits, and no `at` if one of them has none', () => {
+  expect(scopeOf([{ hits: [['db']] }, { hits: [['api', 'db']] }])).toEqual({ at: ['api', 'db'] });
+  expect(scopeOf([{ hits: [['db']] }, { hits: [] }])).toEqual({});
 });
 
 it('a finding after a breach has an entry only if the breach is waived', () => {

@@ -23,6 +23,12 @@ it.each([
   ['finding: lost, after: any+crashes', 'on each side of +'],
   ['finding: lost, after: [crashes]', 'joined by +'],
   ['finding: lost', 'after'],
+  ['finding: lost, after: any, at: [client, apj]', 'unknown program "apj"; did you mean "api"?'],
+  ['finding: lost, after: any, at: api', 'expected a list of programs or tiers'],
+  ['finding: lost, after: any, at: []', 'at least one'],
+  ['finding: lost, after: no-fault, at: [api]', 'after: no-fault'],
+  ['finding: lost, after: any, served: some', 'only the finding "stuck"'],
+  ['finding: stuck, after: any, served: sme', 'did you mean "some"?'],
 ])('rejects the known finding %s', (line, message) => {
   expect(parse(line)).toMatchObject({
     errors: [{ line: 3, message: expect.stringContaining(message) }],
