@@ -4,8 +4,9 @@
  */
 import { type FindingKey, includesKey } from '../contract/finding-key.ts';
 import type { KnownFinding } from '../scenario/index.ts';
-import { covers, occursIn } from './entry.ts';
+import { covers, excludes, occursIn } from './entry.ts';
 import { allRunsPpm, questionOfUnmet, type UnmetExpectation, unmet } from './expectations.ts';
+import { accepts, knownWaiver, type ScopedFinding } from './known.ts';
 import { doubtsOf, isHalted, judgeRun, type RunFacts } from './run.ts';
 import { questionsOfScript } from './test.ts';
 import {
@@ -29,7 +30,7 @@ export interface Recording {
   readonly missedFault: string | undefined;
   /** Whether the message of the recorded finding has not reached all receivers, or no reader has looked for it. */
   readonly isMessageUntested: boolean;
-  readonly recorded: Pick<Finding, 'key' | 'faults'>;
+  readonly recorded: ScopedFinding;
   readonly test?: string | null;
   /** The keys of the other findings in the recorded run. */
   readonly otherKeys: readonly FindingKey[];
@@ -40,19 +41,23 @@ export interface Recording {
 export function judgeRecordedRun(run: RunFacts, recording: Recording): Judgement {
   const { findings } = judgeRun(run, { kind: 'passed' });
   const isEarlier = recording.missedFault !== undefined || recording.isMessageUntested;
-  const doubts = mayHaltHideFinding(run, recording.otherKeys, isEarlier) ? [haltedByOther] : doubtsOf(run);
+  const { recorded, otherKeys, known } = recording;
+  // If a line's scope tells this run's stall from the recorded one, the recorded run has stopped at the same point.
+  const isApart = (finding: Finding) => known.some((line) => accepts(line, finding) && excludes(line, recorded));
+  const sharedKeys = findings.some(isApart) ? [...otherKeys, recorded.key] : otherKeys;
+  const doubts = mayHaltHideFinding(run, sharedKeys, isEarlier) ? [haltedByOther] : doubtsOf(run);
   const gaps = doubts.length > 0 ? [] : coverageGapsOf(run, recording);
   return waive(merge({ findings, questions: [...doubts, ...gaps] }), (finding) => waiverOf(finding, recording));
 }
 
 /**
  * The recorded finding is never waived. A line of `known` that covers it waives nothing else either, because the same
- * bug may show after fewer faults in another run.
+ * bug may show after fewer faults in another run. Only a line whose scope excludes the recorded finding can waive a
+ * finding with the same key and classes.
  */
 function waiverOf(finding: Finding, { recorded, known }: Recording): Waiver | null {
-  if (covers(recorded, finding)) return null;
-  const entry = known.findIndex((line) => covers(line, finding) && !covers(line, recorded));
-  return entry < 0 ? null : { by: 'known', entry };
+  const isOtherEntry = !covers(recorded, finding);
+  return knownWaiver(known, finding, (line) => excludes(line, recorded) || (isOtherEntry && !covers(line, recorded)));
 }
 
 /**

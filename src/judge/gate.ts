@@ -11,14 +11,15 @@
 
 import { defined } from '../base/assert.ts';
 import type { FindingKey } from '../contract/finding-key.ts';
-import type { FaultSet, KnownFinding } from '../scenario/known.ts';
-import { covers, nameOfEntry } from './entry.ts';
-import { type Finding, type Judgement, merge, type OpenQuestion } from './verdict.ts';
+import type { FaultSet, KnownFinding, KnownScope } from '../scenario/known.ts';
+import { covers, excludes, nameOfEntry } from './entry.ts';
+import { accepts } from './known.ts';
+import { type Finding, type Judgement, merge, type OpenQuestion, type ScopeFacts } from './verdict.ts';
 
 /** `allowed` marks the exit of a program that its scenario allows. */
 export const entryWaivers = ['known', 'expected', 'allowed'] as const;
 
-export interface WaivableEntry {
+export interface WaivableEntry extends ScopeFacts {
   readonly key: FindingKey;
   readonly faults: FaultSet;
   readonly waiver: (typeof entryWaivers)[number] | null;
@@ -26,6 +27,8 @@ export interface WaivableEntry {
 
 /** Counts the findings of a search that have this key and exactly these fault classes. */
 export interface FindingCount extends WaivableEntry {
+  /** The scope of the line of `known` that has accepted the findings. Each scope has its own count. */
+  readonly scope?: KnownScope | undefined;
   checks: readonly string[];
   /** The checks that failed in each planned test. */
   tests: Readonly<Record<string, readonly string[]>>;
@@ -94,7 +97,7 @@ export function judgeEntry(
 ): { readonly status: EntryStatus; readonly damage?: Damage; readonly trial?: undefined } {
   const { waiver } = entry;
   if (base === null || waiver === 'expected' || waiver === 'allowed') return { status: waiver ?? 'failed' };
-  const entriesOfBase = base.findingCounts.filter((old) => covers(old, entry));
+  const entriesOfBase = base.findingCounts.filter((old) => coversInBase(old, entry));
   const damage = {
     change: messagesOf([entry], change, base),
     base: messagesOf(entriesOfBase, base, change),
@@ -126,13 +129,18 @@ function changeCountOf({ change }: TrialCounts): number {
 }
 
 function isCovered(entry: WaivableEntry, base: SearchedFindings): boolean {
-  return base.findingCounts.some((old) => covers(old, entry));
+  return base.findingCounts.some((old) => coversInBase(old, entry));
+}
+
+/** A finding that the base accepts only within a scope says nothing about an entry outside that scope. */
+function coversInBase(old: FindingCount, entry: WaivableEntry): boolean {
+  return covers(old, entry) && !excludes(old.scope, entry);
 }
 
 /** A change that adds a line to `known` accepts the entry as it is, so that entry needs no trial. */
 export function needsTrial(entry: WaivableEntry, base: BaseFindings | null): boolean {
   if (base === null || isCovered(entry, base)) return false;
-  return entry.waiver === null || (entry.waiver === 'known' && base.known.some((line) => covers(line, entry)));
+  return entry.waiver === null || (entry.waiver === 'known' && base.known.some((line) => accepts(line, entry)));
 }
 
 /** An entry without a waiver is new if the base fails no variation, however many the change fails. */
