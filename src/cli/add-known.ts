@@ -6,9 +6,9 @@
 import { isDeepStrictEqual } from 'node:util';
 import { Document, isMap, isNode, isScalar, isSeq, parseDocument } from 'yaml';
 import { assert } from '../base/assert.ts';
-import { covers } from '../judge/index.ts';
+import { accepts, type ScopedFinding } from '../judge/known.ts';
 import { InputError } from '../scenario/errors.ts';
-import { type FaultSet, type KnownFinding, lineOfKnown } from '../scenario/known.ts';
+import { type KnownFinding, lineOfKnown } from '../scenario/known.ts';
 import { readSections } from '../scenario/parse.ts';
 import { sections } from '../scenario/schema.ts';
 
@@ -19,15 +19,20 @@ export interface AddedKnown {
   readonly entry: KnownFinding;
 }
 
-/** @throws InputError if the scenario has a mistake, or cannot be edited safely. */
+/**
+ * Adds the entry, unless the scenario accepts all `findings` already.
+ * @throws InputError if the scenario has a mistake, or cannot be edited safely.
+ */
 export function addKnown(
   content: string,
   file: string,
-  entry: KnownFinding & { readonly faults: FaultSet },
+  entry: KnownFinding,
+  findings: readonly ScopedFinding[],
 ): AddedKnown {
   const data = dataOf(content, file);
-  const existing = sections.known.parse(data.known).find((known) => covers(known, entry));
-  if (existing !== undefined) return { text: content, change: 'none', entry: existing };
+  const known = sections.known.parse(data.known);
+  const [existing, ...others] = findings.map((finding) => known.find((line) => accepts(line, finding)));
+  if (existing !== undefined && !others.includes(undefined)) return { text: content, change: 'none', entry: existing };
 
   const lines = Array.isArray(data.known) ? data.known : [];
   const expected = { ...data, known: [...lines, lineOfKnown(entry)] };
@@ -119,5 +124,7 @@ function isJson(text: string): boolean {
  * not part of `document`.
  */
 function print(document: Document): string {
-  return document.toString({ lineWidth: 0, verifyAliasOrder: false }).trimEnd();
+  const text = document.toString({ lineWidth: 0, verifyAliasOrder: false }).trimEnd();
+  // The package pads both kinds of brackets or neither, but scenarios are written as `{ at: [db] }`.
+  return text.replace(/^([ -]*\{ finding: .*?, after: [\w+-]+, at: )\[ (.*?) \]/gm, '$1[$2]');
 }

@@ -1,33 +1,40 @@
-import { type Finding, occursIn } from '../judge/index.ts';
-import { runWithDetails } from '../run/index.ts';
+import { groupBy } from '../base/lists.ts';
+import { roles } from '../contract/index.ts';
+import { type ScopedFinding, scopeOf } from '../judge/known.ts';
 import { InputError } from '../scenario/errors.ts';
-import { asFound } from '../search/failures/failure.ts';
+import type { KnownFinding } from '../scenario/known.ts';
+import { currentFindingsOf } from '../search/failures/current-findings.ts';
+import type { Failure } from '../search/failures/failure.ts';
 import { withErrorsInFile } from '../search/failures/file.ts';
-import { replayOptionsOf } from '../search/failures/replay.ts';
-import { openFailure, type PreparedFailure } from './inputs.ts';
+import { openFailure } from './inputs.ts';
+
+export interface EntryToAccept {
+  /** The narrowest line of `known` that accepts all `findings`. */
+  readonly line: Omit<KnownFinding, 'reason'>;
+  readonly findings: readonly ScopedFinding[];
+}
 
 /**
- * Returns the key and the fault classes of the finding in a failure file.
+ * Returns one entry, or two if the shrunk and the original run no longer serve the same clients.
  * @throws InputError if the finding no longer occurs.
  */
-export function entryToAccept(file: string, set: readonly string[] | undefined): Pick<Finding, 'key' | 'faults'> {
+export function entriesToAccept(file: string, set: readonly string[] | undefined): readonly EntryToAccept[] {
   const opened = openFailure(file, { set });
-  const { failure } = opened;
-  // After a code change, the shrunk run may miss a bug that still exists. So also try the run as it was before
-  // shrinking.
-  const shown = showFinding(opened) ?? (failure.found && showFinding({ ...opened, failure: asFound(failure) }));
-  if (shown === undefined)
+  const current = withErrorsInFile(opened, () => currentFindingsOf(opened.failure, opened.prepared));
+  if (current.length === 0)
     throw InputError.of(
       file,
       'the finding in this file no longer occurs',
       'nothing was accepted: leave this file out, and test a fix with `tutti keep`, or else explore again',
     );
-  return shown;
+  return groupBy(current, ({ served }) => `${served}`).map((findings) => {
+    const [{ key, faults }] = findings;
+    const { at, ...scope } = scopeOf(findings);
+    return { line: { key, faults, ...(at && isValidInScenario(at, opened.failure) && { at }), ...scope }, findings };
+  });
 }
 
-/** Replays the failure. Returns the recorded finding if it still occurs. */
-function showFinding(opened: PreparedFailure): Finding | undefined {
-  const { failure, prepared } = opened;
-  const { result } = withErrorsInFile(opened, () => runWithDetails(replayOptionsOf(failure, prepared), {}));
-  return occursIn(result, failure.finding) ? failure.finding : undefined;
+/** The tiers of a protocol that only `--protocol` has named would be a mistake in the scenario. */
+function isValidInScenario(at: readonly string[], { protocol }: Failure): boolean {
+  return protocol === undefined || at.every((name) => roles.some((role) => role === name));
 }

@@ -2,10 +2,12 @@
 
 import { shellQuoted } from '../base/shell.ts';
 import { isSameKey } from '../contract/finding-key.ts';
-import { describeFaults } from '../judge/entry.ts';
+import { covers, describeFaults } from '../judge/entry.ts';
 import { failsSearch, type Trial } from '../judge/gate.ts';
 import { type Finding, nameOfEntry } from '../judge/index.ts';
+import { scopeOf } from '../judge/known.ts';
 import type { RunIdentity } from '../run/index.ts';
+import type { KnownScope, Served } from '../scenario/known.ts';
 import type { Extent } from '../search/entries.ts';
 import { isVariationSeed } from '../search/failures/variations.ts';
 import type { ScenarioReport, Suite } from '../search/report.ts';
@@ -127,26 +129,46 @@ function exitLines({ description, where, notes = [] }: Finding): string[] {
   return [where === undefined ? description : `${description} (${where})`, ...notes];
 }
 
+const servedTexts: Readonly<Record<Served, string>> = {
+  some: 'some clients served',
+  senders: 'only senders served',
+  none: 'no client served',
+};
+
+/** Such as ` at db, server with no client served`. */
+function scopeText({ at, served }: KnownScope): string {
+  return `${at ? ` at ${at.join(', ')}` : ''}${served ? ` with ${servedTexts[served]}` : ''}`;
+}
+
+/** Says why an entry fails although `known` has a line with its key. */
+function namesakeLines(entry: JudgedEntry): string[] {
+  const namesakes = entry.suite.known.filter(({ key }) => isSameKey(key, entry.key));
+  const narrower = namesakes.filter((line) => covers(line, entry));
+  if (narrower.length === 0) return namesakes.length > 0 ? ['`known` accepts it only after other faults'] : [];
+  const found = `${entry.name}${scopeText(scopeOf([entry]))}`;
+  return [`this is ${found}, but \`known\` accepts it only${narrower.map(scopeText).join(', or')}`];
+}
+
 function knownLines(line: KnownLine): string[] {
-  if (line.isStale) return [`${nameOfEntry(line)} did not occur; if the bug is fixed, remove this stale line`];
+  const name = `${nameOfEntry(line)}${scopeText(line)}`;
+  if (line.isStale) return [`${name} did not occur; if the bug is fixed, remove this stale line`];
   if (line.checks.length === 0) return [];
-  return [`${nameOfEntry(line)}, ${extentText(line)}: ${line.reason.replace(/\s+/g, ' ').trim()}`];
+  return [`${name}, ${extentText(line)}: ${line.reason.replace(/\s+/g, ' ').trim()}`];
 }
 
 const statusLabels: Partial<Record<JudgedEntry['status'], string>> = { new: 'New', worse: 'Worse', undecided: 'Open' };
 
 /** Shows the first entry, and names the others. */
 export function entryBlock([entry, ...others]: NumberedEntries['entries'], options: EntryOptions): FindingBlock {
-  const { status, suite, key } = entry;
+  const { status } = entry;
   const file = pathOf(entry, options);
-  const hasNamesake = status === 'failed' && file !== undefined && suite.known.some((line) => isSameKey(line.key, key));
   const accept =
     status === 'new' && file !== undefined
       ? [`${commandLine({ command: 'accept', file, options: { set: entry.failure.set } })} --reason TEXT`]
       : [];
   return blockOf(entry.report, [
     ...fact(statusLabels[status] ?? 'Base', comparisonLines(entry), 'warning'),
-    ...fact('Note', hasNamesake ? ['`known` accepts it only after other faults'] : []),
+    ...fact('Note', status === 'failed' && file !== undefined ? namesakeLines(entry) : []),
     ...fact('Occurs', options.isVerbose ? [extentText(entry)] : []),
     ...fact('Replay', [commandOf(entry, options)], 'command'),
     ...fact('Screens', screensLines(entry, options), 'command'),

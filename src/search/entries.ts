@@ -6,6 +6,7 @@
 import { assert } from '../base/assert.ts';
 import { groupBy } from '../base/lists.ts';
 import { idOfKey } from '../contract/finding-key.ts';
+import { scopeOfWaiver } from '../judge/entry.ts';
 import type { FindingCount, Trial, WaivableEntry } from '../judge/gate.ts';
 import { covers, type Finding, findingsWithEntry } from '../judge/index.ts';
 import type { FailureReport, FinishedRun } from '../run/index.ts';
@@ -68,7 +69,8 @@ export function entryOf({ key, faults, waiver, run }: EntryHead, failure: Failur
   assert(covers({ key, faults }, failure.finding), 'an entry covers the finding of its failure');
   const { test } = report.finding;
   const planned = run.planned.toSorted((one, other) => Number(other === test) - Number(one === test));
-  return { key, faults, waiver, run: { ...run, planned }, failure, report };
+  const { hits, served } = failure.finding;
+  return { key, faults, waiver, hits, ...(served && { served }), run: { ...run, planned }, failure, report };
 }
 
 /** Equal for entries with one key whose messages stop between the same two programs. No verdict depends on it. */
@@ -80,10 +82,17 @@ export function textOfId({ key, faults, waiver }: WaivableEntry): string {
   return `${idOfKey(key)} ${faults.join('+')} ${waiver}`;
 }
 
+type CountId = Pick<FindingCount, 'key' | 'faults' | 'waiver' | 'scope'>;
+
+function idOfCount(count: CountId): string {
+  return count.scope === undefined ? textOfId(count) : `${textOfId(count)} ${count.scope.at} ${count.scope.served}`;
+}
+
 /** Counts the findings of one run. Its messages count for its tests if it is part of a plan, and else for its seed. */
 export function findingCountsOf(findings: readonly CountedFinding[], run: RunId, hasPlan: boolean): FindingCount[] {
   const [firstTest] = run.planned;
-  return groupBy(findings, (counted) => `${textOfId(counted)} ${counted.finding.test}`).map((group) => {
+  const scoped = findings.map((counted) => ({ scope: scopeOfWaiver(counted.finding), ...counted }));
+  return groupBy(scoped, (counted) => `${idOfCount(counted)} ${counted.finding.test}`).map((group) => {
     const checks = group.map(({ finding }) => finding.check);
     const messages = Math.max(1, new Set(group.flatMap(({ finding }) => finding.affectedMessageIds ?? [])).size);
     const count = { ...emptyCountOf(group[0]), checks };
@@ -98,13 +107,13 @@ export function findingCountsOf(findings: readonly CountedFinding[], run: RunId,
 
 /** Adds to `counts` in place, because a search may have a million failing seeds. */
 export function addFindingCount(counts: FindingCount[], added: FindingCount): void {
-  const id = textOfId(added);
-  const existing = counts.find((count) => textOfId(count) === id);
+  const id = idOfCount(added);
+  const existing = counts.find((count) => idOfCount(count) === id);
   const total = existing ?? emptyCountOf(added);
   addTo(total, added);
   if (existing !== undefined) return;
   counts.push(total);
-  counts.sort((one, other) => (textOfId(one) < textOfId(other) ? -1 : 1));
+  counts.sort((one, other) => (idOfCount(one) < idOfCount(other) ? -1 : 1));
 }
 
 /** Where the findings of an entry have occurred. */
@@ -128,9 +137,10 @@ export function extentOf(counts: readonly FindingCount[]): Extent {
 const checksByTest = byName(texts);
 const sumsByTest = byName(sum);
 
-function emptyCountOf({ key, faults, waiver }: WaivableEntry): FindingCount {
+function emptyCountOf({ key, faults, waiver, scope }: CountId): FindingCount {
+  const id = { key, faults, waiver, ...(scope && { scope }) };
   // A seed may be any text, also `constructor`.
-  return { key, faults, waiver, checks: [], tests: {}, messagesByTest: {}, messagesBySeed: Object.create(null) };
+  return { ...id, checks: [], tests: {}, messagesByTest: {}, messagesBySeed: Object.create(null) };
 }
 
 function addTo(total: FindingCount, added: FindingCount): void {

@@ -6,7 +6,13 @@ import { entryWaivers } from '../judge/gate.ts';
 import { faultClasses } from '../scenario/index.ts';
 import { evidenceSchema, stepSchema } from './evidence-schema.ts';
 import { failureSchema } from './failures/file-schema.ts';
-import { findingKeySchema, findingSchema, messageCountsSchema } from './failures/finding-schema.ts';
+import {
+  findingKeySchema,
+  findingSchema,
+  messageCountsSchema,
+  scopeFactFields,
+  scopeSchema,
+} from './failures/finding-schema.ts';
 import { endings, stages } from './report.ts';
 import { countersSchema } from './totals/counters.ts';
 import {
@@ -55,6 +61,7 @@ const trialSchema = z.union([
 ]);
 
 export const entrySchema = idSchema.extend({
+  ...scopeFactFields,
   run: runSchema.describe('the first run with this entry'),
   failure: failureSchema,
   report: failureReportSchema,
@@ -63,6 +70,7 @@ export const entrySchema = idSchema.extend({
 
 const findingCountsSchema = z.array(
   idSchema.extend({
+    scope: scopeSchema.optional(),
     checks: textsSchema,
     tests: z.record(z.string(), textsSchema),
     messagesByTest: countsSchema,
@@ -73,6 +81,7 @@ const findingCountsSchema = z.array(
 export const knownSchema = z.object({
   key: findingKeySchema,
   faults: z.union([z.literal('any'), faultsSchema]),
+  ...scopeSchema.shape,
   reason: z.string(),
 });
 

@@ -21,6 +21,7 @@ import {
   spoiledByFinding,
   withQuestions,
 } from '../judge/index.ts';
+import { isWithin } from '../judge/known.ts';
 import { labelOfRun, nameOfRun } from '../run/index.ts';
 import type { KnownFinding } from '../scenario/index.ts';
 import { type Entry, type Extent, extentOf, includes, placeOf, textOfId } from './entries.ts';
@@ -234,8 +235,10 @@ function knownLinesOf(scenario: ScenarioReport, report: Report): readonly KnownL
   const hasAllResults = !isIncomplete(report) && unfinished.every(({ isAtDeadline }) => isAtDeadline);
   const isComplete = hasWholePlan && hasEnoughRuns && hasAllResults && report.shard === null && nextSeed !== null;
   return suite.known.map((line) => {
-    const counts = findingCounts.filter((count) => covers(line, count));
-    return { ...line, ...extentOf(counts), isStale: isComplete && counts.length === 0 };
+    const counts = findingCounts.filter((count) => covers(line, count) && isWithin(count.scope ?? {}, line));
+    // A server that serves nobody may hide the one stuck client that the line accepts.
+    const mayBeHidden = findingCounts.some((count) => count.waiver === null && covers(line, count));
+    return { ...line, ...extentOf(counts), isStale: isComplete && counts.length === 0 && !mayBeHidden };
   });
 }
 

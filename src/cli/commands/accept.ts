@@ -11,12 +11,12 @@ import { itemAt } from '../../base/lists.ts';
 import { ExitCode } from '../../judge/exit-codes.ts';
 import { isAllowedExit } from '../../run/allowed-exits.ts';
 import { InputError } from '../../scenario/errors.ts';
-import type { FaultSet, KnownFinding } from '../../scenario/known.ts';
+import type { KnownFinding } from '../../scenario/known.ts';
 import { type FailureFile, scenarioFileOf } from '../../search/failures/file.ts';
 import { readFailure } from '../../search/failures/file-text.ts';
 import { isProtocolModule } from '../../search/load/own-protocol.ts';
 import { type AddedKnown, addKnown, entryLine } from '../add-known.ts';
-import { entryToAccept } from '../entry-to-accept.ts';
+import { type EntryToAccept, entriesToAccept } from '../entry-to-accept.ts';
 import { defineCommand, jsonOption, type OptionValues, repeatedSetOption } from '../options.ts';
 import { type Terminal, toolVersion } from '../terminal.ts';
 
@@ -30,7 +30,9 @@ export const acceptCommand = defineCommand({
   arguments: [{ syntax: '<files...>', help: 'failure files of bugs that you will not fix now' }],
   options: acceptOptions,
   example: "tutti accept failures/FILE.json --reason 'ticket 123'",
-  details: `Replays each failure, and adds its finding to \`known\` in its scenario, with the fault classes that preceded it.
+  details: `Replays each failure, and adds the narrowest line that covers it to \`known\` in its scenario.
+The line has the finding, the fault classes that preceded it, and the programs or tiers that its faults have hit.
+For \`stuck\`, it also says whether some clients were still served.
 Comments in the scenario are kept. A finding that a line of \`known\` covers already gets no new line.
 If there is an error, no file is changed.
 
@@ -54,13 +56,14 @@ function acceptFailures(
   const failures = withoutAllowedExits(files.map(readAcceptable));
   // Small sets of fault classes come first, because they make the larger ones needless.
   failures.sort((one, other) => one.failure.finding.faults.length - other.failure.finding.faults.length);
-  const additions = failures.map((failureFile): Addition => {
+  const additions = failures.flatMap((failureFile): readonly Addition[] => {
     const { file } = failureFile;
     const scenarioFile = writableScenarioOf(failureFile);
     terminal.progress(`${file}  replaying`);
-    const { key, faults } = entryToAccept(file, set);
-    const entry = { key, faults, reason: reason.trim() };
-    return { file, scenarioFile, path: realpathSync(scenarioFile), entry };
+    return entriesToAccept(file, set).map(({ line, findings }) => {
+      const entry = { ...line, reason: reason.trim() };
+      return { file, scenarioFile, path: realpathSync(scenarioFile), entry, findings };
+    });
   });
   const paths = new Set(additions.map(({ path }) => path));
   const accepted = withLocks([...paths], () => writeEntries(additions));
@@ -69,13 +72,13 @@ function acceptFailures(
   return ExitCode.ok;
 }
 
-interface Addition {
+interface Addition extends Pick<EntryToAccept, 'findings'> {
   /** The failure file. */
   readonly file: string;
   readonly scenarioFile: string;
   /** `scenarioFile` with symbolic links resolved. */
   readonly path: string;
-  readonly entry: KnownFinding & { readonly faults: FaultSet };
+  readonly entry: KnownFinding;
 }
 
 type Accepted = Pick<Addition, 'file' | 'scenarioFile'> & Omit<AddedKnown, 'text'>;
@@ -84,8 +87,8 @@ type Accepted = Pick<Addition, 'file' | 'scenarioFile'> & Omit<AddedKnown, 'text
 function writeEntries(additions: readonly Addition[]): readonly Accepted[] {
   const editedTexts = new Map<string, string>();
   const accepted: Accepted[] = [];
-  for (const { file, scenarioFile, path, entry } of additions) {
-    const added = addKnown(editedTexts.get(path) ?? readScenario(scenarioFile), scenarioFile, entry);
+  for (const { file, scenarioFile, path, entry, findings } of additions) {
+    const added = addKnown(editedTexts.get(path) ?? readScenario(scenarioFile), scenarioFile, entry, findings);
     if (added.change !== 'none') editedTexts.set(path, added.text);
     accepted.push({ file, scenarioFile, change: added.change, entry: added.entry });
   }

@@ -120,7 +120,7 @@ export function replay(
     ...judgement,
     answer,
     changes,
-    isKnown: knownWaiver(prepared.scenario.known, failure.finding) !== null,
+    isKnown: knownWaiver(prepared.scenario.known, (answer === 'occurs' && finding) || failure.finding) !== null,
     failure,
     result,
     finding,

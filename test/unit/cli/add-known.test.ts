@@ -8,7 +8,7 @@ const flow = '{ finding: lost, after: crashes, reason: ticket 1 }';
 const block = (indent: string) => `${indent}- ${flow}\n`;
 const other = '{ finding: x, after: any, reason: y }';
 
-const textWith = (text: string, added = entry) => addKnown(text, 'tutti.yaml', added).text;
+const textWith = (text: string, added = entry) => addKnown(text, 'tutti.yaml', added, [added]).text;
 
 /** `«…»` marks the inserted text, and `‹…›` the removed text. */
 function expectEdit(marked: string): void {
@@ -21,7 +21,7 @@ function expectEdit(marked: string): void {
   const after = marked.replace(/‹[^›]*›|[«»]/g, '');
   for (const vary of variants) {
     expect(textWith(vary(before))).toBe(vary(after));
-    expect(addKnown(vary(after), 'tutti.yaml', entry)).toMatchObject({ change: 'none', text: vary(after) });
+    expect(addKnown(vary(after), 'tutti.yaml', entry, [entry])).toMatchObject({ change: 'none', text: vary(after) });
   }
 }
 
@@ -55,7 +55,7 @@ it.each([
   ['network+crashes', 'added'],
 ])('beside a line with the same key after %s, the change is: %s', (after, change) => {
   const text = `${start}known:\n  - { finding: lost, after: ${after}, reason: old }\n`;
-  expect(addKnown(text, 'tutti.yaml', entry).change).toBe(change);
+  expect(addKnown(text, 'tutti.yaml', entry, [entry]).change).toBe(change);
 });
 
 it.each(['a: b', 'a # b', '- a', '*a', '12', 'null', '"a" }, { b', 'a\nprograms: {}'])('quotes %j', (reason) => {

@@ -4,7 +4,9 @@
  */
 
 import { assert } from '../../../base/assert.ts';
+import { excludes } from '../../../judge/entry.ts';
 import type { Finding } from '../../../judge/index.ts';
+import { scopeOf } from '../../../judge/known.ts';
 import type { PreparedScenario } from '../../load/prepare.ts';
 import { type Failure, failureOfRun } from '../failure.ts';
 import { isSimpler } from './measure.ts';
@@ -23,7 +25,9 @@ export function withTestAlone(
   const own = tests.find(({ name }) => name === violation.test) ?? first;
   // A finding may need the first test too, because that one begins with a message of each sender.
   const selections = own === first ? [[own]] : [[own], [first, own]];
-  const failsInSameTest = (_: RecordedRun, finding: Finding) => finding.test === violation.test;
+  // The file forgets the shared run, so the line that `tutti accept` writes for this run must accept that one too.
+  const failsInSameTest = (_: RecordedRun, finding: Finding) =>
+    finding.test === violation.test && !excludes(scopeOf([finding]), violation);
   for (const selected of selections.filter(({ length }) => length < tests.length)) {
     const alone = { ...given, tests: selected };
     assert(isSimpler(prepared, alone, given), 'a case with fewer tests is simpler');

@@ -9,6 +9,7 @@ import { getOrCreate } from '../../../base/maps.ts';
 import { describeKey } from '../../../checker/index.ts';
 import { type FindingKey, includesKey, isSameKey } from '../../../contract/finding-key.ts';
 import type { MessageId } from '../../../contract/index.ts';
+import { excludes, isInScope, scopeOfWaiver } from '../../../judge/entry.ts';
 import { covers, type Finding, findingsToReport, judgeTrial, keysOf, nameOfEntry } from '../../../judge/index.ts';
 import {
   decisionsOf,
@@ -237,17 +238,30 @@ export class Trials {
   #endOf(result: RunResult): string {
     const { key } = this.#found;
     const withKey = result.findings.filter((each) => isSameKey(each.key, key) && !each.causedBy?.isCertain);
-    if (this.#findCovering(result) !== undefined) return `${describeKey(key)}, but in another way`;
+    if (withKey.some((each) => this.#isAcceptedApart(each))) return `${describeKey(key)}, but as a known finding`;
+    if (withKey.some((each) => covers(each, this.#found))) return `${describeKey(key)}, but in another way`;
     if (withKey[0] !== undefined) return `still fails, as ${nameOfEntry(withKey[0])}`;
     const judgement = judgeTrial(result, this.#otherKeys);
     const [other] = findingsToReport(judgement);
     return other === undefined ? judgement.verdict : describeKey(other.key);
   }
 
-  /** A trial's finding must cover the original, so that accepting the shrunk failure waives the original too. */
+  /**
+   * A trial's finding must cover the original, so that accepting the shrunk failure waives the original too. It must also
+   * leave the same clients served, or one client that is stuck would shrink to a system that serves nobody.
+   */
   #findCovering({ findings }: RunResult): Finding | undefined {
-    const covering = findings.filter((finding) => covers(finding, this.#found));
-    return findRecorded(covering, this.#found);
+    const { served } = this.#found;
+    const covering = findings.filter((finding) => covers(finding, this.#found) && isInScope({ served }, finding));
+    return findRecorded(
+      covering.filter((finding) => !this.#isAcceptedApart(finding)),
+      this.#found,
+    );
+  }
+
+  /** Whether a line of `known` accepts the finding, and its scope excludes the original. */
+  #isAcceptedApart(finding: Finding): boolean {
+    return excludes(scopeOfWaiver(finding), this.#found);
   }
 
   /** Whether `violation`, which covers the original, shows the original bug. */

@@ -34,7 +34,7 @@ function project(...changes: readonly Partial<Failure>[]) {
 it('writes one line for files that it covers, prints it, and changes nothing the second time', async () => {
   const { accept, text } = project({}, {});
   const first = await accept();
-  const line = '  - { finding: lost, after: power-loss, reason: ticket 1 }\n';
+  const line = '  - { finding: lost, after: power-loss, at: [replica], reason: ticket 1 }\n';
   expect(first.out).toContain(`chat.yaml has a new known finding:\n${line}`);
   const written = `${scenario}known:\n${line}`;
   expect([first.code, text()]).toEqual([0, written]);
