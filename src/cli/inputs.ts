@@ -6,10 +6,9 @@ import { ancestorsOf, withForwardSlashes } from '../base/files/folders.ts';
 import { kindOf, readFolder, readText } from '../base/files/read.ts';
 import { linuxExamplesFolder, shippedFolder, shippedScenarios } from '../base/installation/shipped-scenarios.ts';
 import { judgeRun } from '../judge/index.ts';
-import { findingToShow, runUnjudged, runWithDetails } from '../run/index.ts';
+import { findingToShow, runWithDetails } from '../run/index.ts';
 import { type Case, nearest, type ScenarioError, seedError } from '../scenario/index.ts';
-import { changesSinceRecording } from '../search/failures/changes.ts';
-import { asFound, failureOfRun, type SavedRun } from '../search/failures/failure.ts';
+import { asFound, failureOfRun } from '../search/failures/failure.ts';
 import { type FailureFile, prepareFailure, type RunFile, withErrorsInFile } from '../search/failures/file.ts';
 import { failureFileName, fileStemOf } from '../search/failures/file-names.ts';
 import { failureText, isFailureText, readRunFile } from '../search/failures/file-text.ts';
@@ -20,6 +19,7 @@ import {
   regressionFilesOf,
   regressionFolderName,
 } from '../search/failures/regressions.ts';
+import { requireSavedDigest } from '../search/failures/saved-run.ts';
 import { hasPrograms, loadOwnProtocol, scenarioTextOf } from '../search/load/own-protocol.ts';
 import { chooseProtocol, type PreparedScenario, prepare, type ScenarioInput } from '../search/load/prepare.ts';
 import { fileProblem, usageError } from './errors.ts';
@@ -363,18 +363,6 @@ export function openFailure(given: string, choice: FileChoice): PreparedFailure 
     requireSavedDigest(given, failure, prepared);
     return recordFailure(given, prepared, failure.case, 'play');
   });
-}
-
-/** @throws InputError if nothing has changed, but the run differs from the one that the browser has saved. */
-function requireSavedDigest(file: string, saved: SavedRun, system: PreparedScenario): void {
-  if (saved.digest === undefined || changesSinceRecording(saved, system).changed !== 'nothing') return;
-  const { digest } = runUnjudged({ system, case: saved.case }, {});
-  if (digest === saved.digest) return;
-  throw InputError.of(
-    file,
-    `the saved run has the digest ${saved.digest}, but its replay has ${digest}, although the system has not changed`,
-    'if you have edited the file, remove its digest. If not, the protocol behaves differently in the browser than in Node',
-  );
 }
 
 /** Runs the case, and writes its failure to `failures`. `run` becomes part of the file's name. */

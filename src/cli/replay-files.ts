@@ -1,8 +1,10 @@
 /** `tutti replay` of several files: rechecks each named file, and the open failures of each folder. */
 
 import { availableParallelism } from 'node:os';
+import { join } from 'node:path';
 import { withForwardSlashes } from '../base/files/folders.ts';
-import { kindOf } from '../base/files/read.ts';
+import { markerName } from '../base/files/output-names.ts';
+import { kindOf, readFolder } from '../base/files/read.ts';
 import { ExitCode, exitCodeOf, mostSevere } from '../judge/exit-codes.ts';
 import { incomplete, merge } from '../judge/index.ts';
 import { commandLine } from '../report/command.ts';
@@ -37,9 +39,10 @@ export async function replayFiles(
     );
     if (!request.json) return ExitCode.ok;
   }
-  const files = given.length === 0 ? filesInFolder(defaultFolder) : given.flatMap(filesAt);
+  const paths = given.length === 0 && kindOf(defaultFolder) === 'folder' ? [defaultFolder] : given;
+  const files = paths.flatMap(filesAt);
   const { deadline, withInterrupts, stop } = await watchInterruptsOfSearch(workers);
-  const rechecked = await recheckFiles(files, {
+  const results = await recheckFiles(files, {
     choices,
     workers,
     deadline,
@@ -48,6 +51,7 @@ export async function replayFiles(
     onOutput: (text) => terminal.log(text.trimEnd()),
     onProgress: (done) => terminal.progress(`replaying, ${done} of ${files.length} files done`),
   }).finally(stop);
+  const rechecked = [...results, ...paths.flatMap(otherItemsAt)];
   for (const each of rechecked) if (each.state === 'bug') terminal.log(bugReport(each));
   const exitCode = deadline.isInterrupted ? ExitCode.interrupted : mostSevere(rechecked.map(exitCodeOfFile));
   const replayed = rechecked.filter((each) => each.state === 'replayed');
@@ -60,11 +64,24 @@ export async function replayFiles(
 }
 
 function filesAt(path: string): readonly FileToRecheck[] {
-  return kindOf(path) === 'folder' ? filesInFolder(path) : [{ file: withForwardSlashes(path), isNamed: true }];
+  if (kindOf(path) !== 'folder') return [{ file: withForwardSlashes(path), isNamed: true }];
+  return jsonFilesIn(path).map((file) => ({ file: withForwardSlashes(file), isNamed: false }));
 }
 
-function filesInFolder(folder: string): readonly FileToRecheck[] {
-  return jsonFilesIn(folder).map((file) => ({ file: withForwardSlashes(file), isNamed: false }));
+/** The items of a folder that `filesAt` leaves out, except tutti's own marker. */
+function otherItemsAt(path: string): readonly RecheckedFile[] {
+  if (kindOf(path) !== 'folder') return [];
+  const listed = new Set([...jsonFilesIn(path), join(path, markerName)]);
+  return readFolder(path)
+    .filter(({ name }) => !listed.has(join(path, name)))
+    .map(({ name }) => ({ file: withForwardSlashes(join(path, name)), state: 'skipped', why: whyLeftOut(path, name) }));
+}
+
+function whyLeftOut(folder: string, name: string): string {
+  const kind = kindOf(join(folder, name));
+  if (kind === 'folder') return 'a folder, which is replayed only if you name it';
+  if (kind !== 'file') return 'no regular file';
+  return name.startsWith('.') ? 'hidden' : 'not named *.json';
 }
 
 const exitCodesByState = {
@@ -74,7 +91,7 @@ const exitCodesByState = {
   bug: ExitCode.bug,
   kept: ExitCode.ok,
   accepted: ExitCode.ok,
-  'no-failure': ExitCode.ok,
+  skipped: ExitCode.ok,
 };
 
 function exitCodeOfFile(rechecked: RecheckedFile): ExitCode {
@@ -82,9 +99,7 @@ function exitCodeOfFile(rechecked: RecheckedFile): ExitCode {
 }
 
 function filesJson(rechecked: readonly RecheckedFile[], choices: RecheckChoices): object[] {
-  return rechecked
-    .filter(({ state }) => state !== 'no-failure')
-    .map((each) => ({ ...fileJson(each, choices), exitCode: exitCodeOfFile(each) }));
+  return rechecked.map((each) => ({ ...fileJson(each, choices), exitCode: exitCodeOfFile(each) }));
 }
 
 function fileJson(rechecked: RecheckedFile, choices: RecheckChoices): object {

@@ -17,11 +17,13 @@ interface OpenFailure {
   readonly text?: string;
   /** Why the file has no result, or why its result is in doubt. */
   readonly reason?: string | undefined;
+  /** A run that `tutti play` has saved. It has no finding that `keep` could test. */
+  readonly isSavedRun?: boolean;
 }
 
 export function recheckSummary(files: readonly RecheckedFile[], verdict: Verdict, choices: RecheckChoices): Summary {
   const open = files.flatMap((each) => openFailureOf(each) ?? []);
-  const closed = files.map(({ state }) => state).filter((state) => state === 'kept' || state === 'accepted');
+  const closed = files.map(({ state }) => state).filter((state) => ['kept', 'accepted', 'skipped'].includes(state));
   const isOneFolder = new Set(open.map(({ file }) => folderOf(file))).size === 1;
   const nameOf = (file: string) => (isOneFolder ? file.slice(folderOf(file).length) : file);
   const reasons = open.flatMap(({ file, reason }) => (reason === undefined ? [] : `${nameOf(file)}: ${reason}`));
@@ -30,10 +32,21 @@ export function recheckSummary(files: readonly RecheckedFile[], verdict: Verdict
   return {
     findings: [],
     counts: open.map(({ file, result, text = result }) => ({ name: nameOf(file), text })),
-    facts: [...changesOf(files), ...fact('Why', reasons, 'warning')],
+    facts: [
+      ...changesOf(files),
+      ...fact('Why', reasons, 'warning'),
+      ...fact('Skipped', skippedLines(files), 'warning'),
+    ],
     next: nextCommand(open, choices),
     verdict: { verdict, subject: 'replay', outcome },
   };
+}
+
+function skippedLines(files: readonly RecheckedFile[]): readonly string[] {
+  const skipped = files.filter((each) => each.state === 'skipped');
+  return groupBy(skipped, ({ why }) => why).map(
+    (group) => `${group.map(({ file }) => file).join(', ')}: ${group[0].why}`,
+  );
 }
 
 function folderOf(file: string): string {
@@ -51,11 +64,16 @@ function changesOf(files: readonly RecheckedFile[]): readonly Fact[] {
 
 function resultOfReplay(replayed: ReplayedFailure): Omit<OpenFailure, 'file'> {
   const { verdict, questions, findings, answer, recorded, reports } = replayed;
-  if (answer === 'occurs') return { result: 'failed', text: `its finding occurs: ${nameOfEntry(recorded.finding)}` };
+  const names = reports.map(({ finding }) => nameOfEntry(finding));
+  if (answer === 'occurs') {
+    const text = recorded.finding
+      ? `its finding occurs: ${nameOfEntry(recorded.finding)}`
+      : `this saved run fails: ${names.join('; ')}`;
+    return { result: 'failed', text };
+  }
   if (verdict === 'inconclusive') return { result: verdict, reason: itemAt(questions, 0).reason };
   if (verdict === 'passed')
     return { result: verdict, text: findings.length === 0 ? 'no finding occurs' : 'only accepted findings occur' };
-  const names = reports.map(({ finding }) => nameOfEntry(finding));
   return {
     result: 'failed with another finding',
     text: `${names.length > 1 ? 'other findings occur' : 'another finding occurs'}: ${names.join('; ')}`,
@@ -67,7 +85,7 @@ function openFailureOf(rechecked: RecheckedFile): OpenFailure | undefined {
   const { file } = rechecked;
   switch (rechecked.state) {
     case 'replayed':
-      return { file, ...resultOfReplay(rechecked) };
+      return { file, ...resultOfReplay(rechecked), isSavedRun: rechecked.recorded.finding === undefined };
     case 'invalid':
     case 'cannot-run':
       return { file, result: 'not replayed', reason: itemAt(rechecked.errors, 0).message };
@@ -83,7 +101,7 @@ function openFailureOf(rechecked: RecheckedFile): OpenFailure | undefined {
 function nextCommand(open: readonly OpenFailure[], { found, protocol, set }: RecheckChoices): string | undefined {
   const [first] = open;
   if (first === undefined) return commandLine({ command: 'explore', file: [] });
-  const passed = open.filter(({ result }) => result === 'passed').map(({ file }) => file);
+  const passed = open.filter(({ result, isSavedRun }) => result === 'passed' && !isSavedRun).map(({ file }) => file);
   // `keep` accepts no fix from --set.
   if (passed.length > 0 && set === undefined)
     return commandLine({ command: 'keep', file: passed, options: { protocol } });

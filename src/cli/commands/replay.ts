@@ -93,7 +93,7 @@ export const replayCommand = defineCommand({
   arguments: [
     {
       syntax: '[files...]',
-      help: `failure files or their folders, or one saved run of tutti play, or one ${scenarioRunSyntax} (default: ${defaultFolder})`,
+      help: `failure files, saved runs of tutti play, or their folders, or one ${scenarioRunSyntax} (default: ${defaultFolder})`,
     },
   ],
   options: replayOptions,
@@ -102,7 +102,7 @@ export const replayCommand = defineCommand({
 If it passes after a change, test the fix with tutti keep.
 For several files, replay prints one line each: whether the file's finding occurs, another one, or none.
 A folder stands for its open failures: those that are neither kept nor accepted.
-A kept failure is open again if it no longer passes.
+A kept failure is open again if it no longer passes. All else in the folder is listed as skipped.
 If you give a scenario and its run passes, replay shows each fault and the messages sent around that time.
 --shrink overwrites no file, and saves its progress. After Ctrl-C, shrink the result to continue.
 

@@ -90,11 +90,10 @@ export function isFailureText(text: string): boolean {
   }
 }
 
-/** Whether the text is valid JSON, but no failure file. Invalid JSON may be a damaged failure file. */
+/** Whether the text is valid JSON, but neither a failure nor a saved run. Invalid JSON may be a damaged failure file. */
 export function isOtherJson(text: string): boolean {
   try {
-    const data: unknown = JSON.parse(text);
-    return !isFailureData(data) || ('case' in data && !('finding' in data));
+    return !isFailureData(JSON.parse(text));
   } catch {
     return false;
   }

@@ -5,19 +5,21 @@
 
 import { FileError } from '../../base/files/file-error.ts';
 import { readText } from '../../base/files/read.ts';
-import { covers, isInDoubt, type Judgement, judgementOf } from '../../judge/index.ts';
-import { knownWaiver } from '../../judge/known.ts';
+import { covers, findingsToReport, isInDoubt, type Judgement, judgementOf, judgeRun } from '../../judge/index.ts';
 import { isAllowedExit } from '../../run/allowed-exits.ts';
-import type { FailureReport } from '../../run/index.ts';
+import { type FailureReport, failureReportOf, findingsByKey, runWithDetails } from '../../run/index.ts';
 import { CannotRunError, errorAt, InputError } from '../../scenario/errors.ts';
 import type { ScenarioError } from '../../scenario/index.ts';
 import type { PreparedScenario } from '../load/prepare.ts';
-import { asFound, type Failure, isSameOriginalRun } from './failure.ts';
-import { type FailureFile, prepareFailure, scenarioFileOf, withErrorsInFile } from './file.ts';
-import { isOtherJson, readFailure, tryReadFailure } from './file-text.ts';
+import { changesSinceRecording } from './changes.ts';
+import { isAccepted } from './current-findings.ts';
+import { asFound, type Failure, isSameOriginalRun, type SavedRun } from './failure.ts';
+import { type FailureFile, prepareFailure, type RunFile, scenarioFileOf, withErrorsInFile } from './file.ts';
+import { isOtherJson, readRunFile, tryReadFailure } from './file-text.ts';
 import { jsonFilesIn } from './folders.ts';
 import { folderToKeepIn } from './regressions.ts';
 import { failingReports, type Replay, replay } from './replay.ts';
+import { requireSavedDigest } from './saved-run.ts';
 
 export interface FileToRecheck {
   readonly file: string;
@@ -34,7 +36,8 @@ export interface RecheckChoices {
 
 export interface ReplayedFailure extends Judgement, Pick<Replay, 'answer' | 'changes'> {
   readonly state: 'replayed';
-  readonly recorded: Pick<Failure, 'finding' | 'toolVersion'>;
+  /** A run that `tutti play` has saved has no finding. Its answer is `occurs` if it has any finding now. */
+  readonly recorded: Pick<Failure | SavedRun, 'finding' | 'format' | 'toolVersion'>;
   /** The recorded finding if it occurs, or else each other one that fails the replay. */
   readonly reports: readonly FailureReport[];
 }
@@ -43,8 +46,14 @@ export type Recheck =
   | ReplayedFailure
   /** `cannot-run`: the file is valid, but its case does not fit the system. */
   | { readonly state: 'invalid' | 'cannot-run'; readonly errors: readonly ScenarioError[] }
-  /** `no-failure`: a report, a shard, a saved run, or a program exit that the scenario allows. */
-  | { readonly state: 'kept' | 'accepted' | 'no-failure' };
+  | { readonly state: 'kept' | 'accepted' }
+  | SkippedFile;
+
+/** An item of a folder that holds no failure. */
+export interface SkippedFile {
+  readonly state: 'skipped';
+  readonly why: string;
+}
 
 /** Replays the file if it is an open failure. A mistake in the file is a result, so that it stops no other file. */
 export function recheck(file: FileToRecheck, choices: RecheckChoices, onProgress: () => void): Recheck {
@@ -60,19 +69,46 @@ export function recheck(file: FileToRecheck, choices: RecheckChoices, onProgress
 
 function recheckFile({ file, isNamed }: FileToRecheck, choices: RecheckChoices, onProgress: () => void): Recheck {
   const text = readText(file);
-  if (!isNamed && isOtherJson(text)) return { state: 'no-failure' };
-  const failure = readFailure(text, file);
+  if (!isNamed && isOtherJson(text)) return { state: 'skipped', why: 'no failure file' };
+  const failure = readRunFile(text, file);
   if (!('case' in failure)) throw new InputError([failure]);
-  if (!isNamed && isAllowedExit(failure.finding)) return { state: 'no-failure' };
+  if (failure.finding === undefined) return replaySavedRun(open({ file, text, failure }, choices), isNamed, onProgress);
+  if (!isNamed && isAllowedExit(failure.finding)) return { state: 'skipped', why: 'an exit that its fault allows' };
   const failureFile = { file, text, failure: choices.found ? asFound(failure) : failure };
   // A regression test is replayed, because the user has named its folder.
   if (isNamed || failure.expect === 'passed') return replayFile(open(failureFile, choices), onProgress);
   const regression = regressionOf(failureFile);
   if (regression && stillPasses(replayFile(open(regression, choices), onProgress))) return { state: 'kept' };
   const opened = open(failureFile, choices);
-  const isAccepted = regression === undefined && knownWaiver(opened.prepared.scenario.known, failure.finding) !== null;
-  return isAccepted ? { state: 'accepted' } : replayFile(opened, onProgress);
+  const isClosed =
+    regression === undefined && withErrorsInFile(opened, () => isAccepted(failure, opened.prepared, onProgress));
+  return isClosed ? { state: 'accepted' } : replayFile(opened, onProgress);
 }
+
+/** Like a failure file, a saved run is closed if `known` accepts its findings, unless the user has named it. */
+function replaySavedRun(
+  opened: Opened<RunFile & { readonly failure: SavedRun }>,
+  isNamed: boolean,
+  onProgress: () => void,
+): Recheck {
+  const { file, failure: saved, prepared } = opened;
+  const { result } = withErrorsInFile(opened, () => {
+    requireSavedDigest(file, saved, prepared);
+    return runWithDetails({ system: prepared, case: saved.case, onProgress }, {});
+  });
+  const judged = { ...result, ...judgeRun(result, { kind: 'passed' }, isNamed ? [] : prepared.scenario.known) };
+  if (judged.verdict === 'passed' && judged.findings.length > 0) return { state: 'accepted' };
+  return {
+    state: 'replayed',
+    ...judgementOf(judged),
+    answer: answersByVerdict[judged.verdict],
+    changes: changesSinceRecording(saved, prepared),
+    recorded: { format: saved.format, toolVersion: saved.toolVersion },
+    reports: findingsByKey({ findings: findingsToReport(judged) }).map(([finding]) => failureReportOf(judged, finding)),
+  };
+}
+
+const answersByVerdict = { failed: 'occurs', passed: 'gone', inconclusive: 'cannot-run' } as const;
 
 /** A coverage gap does not count, because the fix may have removed the event that a fault needs. */
 function stillPasses(replayed: Judgement): boolean {
@@ -91,24 +127,24 @@ function regressionOf(failureFile: FailureFile): FailureFile | undefined {
   return undefined;
 }
 
-type OpenedFile = FailureFile & { readonly prepared: PreparedScenario };
+type Opened<File extends RunFile> = File & { readonly prepared: PreparedScenario };
 
-function open(failureFile: FailureFile, choices: RecheckChoices): OpenedFile {
-  const prepared = prepareFailure(failureFile, choices);
+function open<File extends RunFile>(runFile: File, choices: RecheckChoices): Opened<File> {
+  const prepared = prepareFailure(runFile, choices);
   if ('errors' in prepared) throw new InputError(prepared.errors);
-  return { ...failureFile, prepared };
+  return { ...runFile, prepared };
 }
 
-function replayFile(opened: OpenedFile, onProgress: () => void): ReplayedFailure {
+function replayFile(opened: Opened<FailureFile>, onProgress: () => void): ReplayedFailure {
   const replayed = withErrorsInFile(opened, () => replay(opened.failure, opened.prepared, undefined, onProgress));
   const { answer, changes } = replayed;
-  const { finding, toolVersion } = opened.failure;
+  const { finding, format, toolVersion } = opened.failure;
   return {
     state: 'replayed',
     ...judgementOf(replayed),
     answer,
     changes,
-    recorded: { finding, toolVersion },
+    recorded: { finding, format, toolVersion },
     reports: failingReports(replayed),
   };
 }

@@ -1,5 +1,5 @@
 /** From a finding to its fix, with `tutti replay` and no file name. */
-import { appendFileSync, readdirSync, readFileSync, renameSync, writeFileSync } from 'node:fs';
+import { appendFileSync, mkdirSync, readdirSync, readFileSync, renameSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, it } from 'vitest';
 import { parseReport } from '../../support/json-report.ts';
@@ -80,6 +80,7 @@ it('a broken or untrusted file stops no other, and an accepted failure is closed
   expect(files).toMatchObject([
     { state: 'invalid' },
     { state: 'invalid' },
+    { state: 'skipped' },
     { file, state: 'accepted' },
     { exitCode: 1, failures: [{ title: expect.any(String), steps: expect.any(Array) }] },
   ]);
@@ -195,4 +196,42 @@ it('reports a missing folder, and a failure file without its case', async () => 
   expect.soft((await project({}).command('replay')).err).toContain('there is no folder failures');
   const { command } = project({ 'failures/f.json': '{ "format": 9, "finding": {} }' });
   expect((await command('replay', '--workers', '0')).code).toBe(2);
+});
+
+it('replays a run that `tutti play` has saved, which has no recorded finding', async () => {
+  const { path, command, failures, write, replay, recheck } = echoProject('./bad.mjs');
+  await command('run', 'sub/a.yaml');
+  const [file = ''] = failures();
+  const { finding: _, ...saved } = JSON.parse(readFileSync(path(file), 'utf8'));
+  write(file, JSON.stringify(saved));
+  expect(await replay()).toMatchObject({ code: 1, out: expect.stringContaining('fails: duplicated without a fault') });
+
+  write('sub/a.yaml', `${scenarioOf('./bad.mjs')}\nknown: [{ finding: duplicated, after: any, reason: later }]`);
+  expect(await recheck()).toMatchObject({ exitCode: 0, files: [{ state: 'accepted' }] });
+  expect((await command('replay', file, file, '--workers', '0')).code).toBe(1);
+
+  write(file, JSON.stringify({ ...saved, digest: '0'.repeat(16) }));
+  expect(await replay()).toMatchObject({ code: 2, out: expect.stringContaining('digest') });
+
+  write('sub/bad.mjs', echo(1));
+  const fixed = await replay();
+  expect(fixed).toMatchObject({ code: 0, out: expect.stringContaining('1 file (1 passed)') });
+  expect(fixed.out).not.toContain('tutti keep');
+
+  mkdirSync(path('sub/regressions'));
+  renameSync(path(file), path('sub/regressions/saved.json'));
+  expect(await command('explore', 'sub/a.yaml')).toMatchObject({ code: 2, err: expect.stringContaining('saved.json') });
+});
+
+it.each(['failures', 'regressions'])('names each item of the folder %s that it does not replay', async (folder) => {
+  const skipped = ['.hidden.json', 'report.json', 'run.json.txt', 'previous'].map((name) => `${folder}/${name}`);
+  const { command } = project({
+    ...Object.fromEntries(skipped.map((file) => [file.replace('previous', 'previous/old.json'), '{}'])),
+    [`${folder}/.tutti-output`]: '.',
+  });
+  const { code, out } = await command('replay', folder, '--workers', '0');
+  expect([code, out]).toEqual([0, expect.stringContaining('no open failures, 4 skipped')]);
+  for (const file of skipped) expect(out).toContain(file);
+  const { files } = JSON.parse((await command('replay', folder, '--workers', '0', '--json')).out);
+  expect(files.map(({ file }: { file: string }) => file).sort()).toEqual(skipped.toSorted());
 });
