@@ -1,11 +1,13 @@
 /** Says what has changed since a failure file was written: the code, the scenario, the environment or tutti. */
 
 import { toolVersion } from '../base/installation/version.ts';
-import type { ChangedBinary, Changes } from '../search/failures/changes.ts';
+import { type ChangedBinary, type Changes, isOfOtherTutti } from '../search/failures/changes.ts';
 import type { Failure } from '../search/failures/failure.ts';
 import { type Fact, fact } from './summary.ts';
 
-export function changeFacts(changes: Changes, recorded: Pick<Failure, 'toolVersion'>): Fact[] {
+type Writer = Pick<Failure, 'format' | 'toolVersion'>;
+
+export function changeFacts(changes: Changes, recorded: Writer): Fact[] {
   const { editedKeys, unusedKeys, changedBinaries, otherMachine } = changes;
   const lines = [
     ...codeLines(changes),
@@ -13,11 +15,16 @@ export function changeFacts(changes: Changes, recorded: Pick<Failure, 'toolVersi
     // A scenario with both `run` and `exec: node` has two builds of Node.
     ...new Set(changedBinaries.map(describeBinary)),
     ...(otherMachine ? [`the machine is ${otherMachine.current}, and was ${otherMachine.recorded}`] : []),
-    ...(recorded.toolVersion === toolVersion ? [] : [`this is ${toolVersion}, and was ${recorded.toolVersion}`]),
+    ...(isOfOtherTutti(recorded) ? [describeWriter(recorded)] : []),
   ];
   const unused =
     unusedKeys.length > 0 ? [`the edit of ${listSome(unusedKeys)}: the failure file has its own values`] : [];
   return [...fact('Changed', lines, 'warning'), ...fact('Not used', unused, 'warning')];
+}
+
+function describeWriter(recorded: Writer): string {
+  if (recorded.toolVersion !== toolVersion) return `this is ${toolVersion}, and was ${recorded.toolVersion}`;
+  return `an earlier build of tutti wrote the file, in format ${recorded.format}`;
 }
 
 function codeLines({ isCodeChanged, changedFiles, changedEntries }: Changes): string[] {

@@ -7,7 +7,7 @@ import { describeMachine, nodeVersionPattern, ownNodeName } from '../load/builds
 import { type ChangedEntry, changedEntries, changedFiles, hashOfFile } from '../load/fingerprint.ts';
 import type { PreparedScenario } from '../load/prepare.ts';
 import { isOfSystem, partHashesOf, sizesOf } from '../load/system-parts.ts';
-import type { Failure, SavedRun } from './failure.ts';
+import { type Failure, failureFormat, type SavedRun } from './failure.ts';
 
 type Recording = Failure | SavedRun;
 
@@ -59,13 +59,16 @@ export function changesSinceRecording(
     changedBinaries: isOtherArchitecture(failure) ? [] : changedBinariesOf(failure, prepared),
   };
   const { isCodeChanged, editedKeys, otherMachine, changedBinaries } = changes;
-  const isOtherEnvironment =
-    otherMachine !== undefined || changedBinaries.length > 0 || failure.toolVersion !== toolVersion;
+  const isOtherEnvironment = otherMachine !== undefined || changedBinaries.length > 0 || isOfOtherTutti(failure);
   // A protocol that was an object has no hash, so it may have changed.
   const isOtherCode = failure.fingerprint !== prepared.fingerprint || failure.fingerprint === '';
   const hasOtherFiles = isOtherEnvironment ? hasOwnChange(failure, changes, prepared.folder) : isCodeChanged;
   if (editedKeys.length > 0 || isOtherCode || hasOtherFiles) return { changed: 'system', ...changes };
   return { changed: isOtherEnvironment ? 'environment' : 'nothing', ...changes };
+}
+
+export function isOfOtherTutti(recorded: Pick<Failure, 'format' | 'toolVersion'>): boolean {
+  return recorded.toolVersion !== toolVersion || recorded.format !== failureFormat;
 }
 
 function editsOf(failure: Recording, prepared: PreparedScenario): Pick<Changes, 'editedKeys' | 'unusedKeys'> {

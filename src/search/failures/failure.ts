@@ -27,8 +27,14 @@ import type { PreparedScenario } from '../load/prepare.ts';
 import { isOfSystem, partHashesOf } from '../load/system-parts.ts';
 import { checksNeededBy } from './checks.ts';
 
-/** Incremented when the format changes. */
-export const failureFormat = 9;
+/**
+ * Incremented when the format changes, and when a released case runs differently. A replay expects the recorded run only
+ * from a file of this format.
+ */
+export const failureFormat = 10;
+
+/** Format 9 lacks `hits` and `served` in its findings. A run of the file provides them where they are needed. */
+export const readableFormats: readonly number[] = [9, failureFormat];
 
 /** A case, and what its run has shown. */
 export interface RecordedRun {

@@ -3,7 +3,7 @@
 import { z } from 'zod';
 import { caseSchema } from '../../scenario/case-data.ts';
 import { quoteValue } from '../../scenario/values/wording.ts';
-import { type Failure, failureFormat, type SavedRun } from './failure.ts';
+import { type Failure, readableFormats, type SavedRun } from './failure.ts';
 import { findingKeySchema, findingSchema } from './finding-schema.ts';
 
 const countSchema = z.int().nonnegative();
@@ -42,7 +42,7 @@ const recordedRunKeys = {
 const pathSchema = z.string().regex(/^[^\0]{1,4096}$/, 'expected a path');
 
 const fileKeys = z.strictObject({
-  format: z.literal(failureFormat).describe('version of this format'),
+  format: z.literal(readableFormats).describe('version of this format'),
   toolVersion: z.string().describe('name and version of tutti'),
   name: z.string().describe('the name of the scenario'),
   scenario: pathSchema

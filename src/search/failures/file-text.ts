@@ -6,7 +6,7 @@ import { readText } from '../../base/files/read.ts';
 import { errorAt } from '../../scenario/errors.ts';
 import type { ScenarioError } from '../../scenario/index.ts';
 import { didYouMean } from '../../scenario/values/wording.ts';
-import { type Failure, failureFormat, type SavedRun } from './failure.ts';
+import { type Failure, failureFormat, readableFormats, type SavedRun } from './failure.ts';
 import { runText } from './file-data.ts';
 import { withStoredPaths, withUsablePaths } from './file-paths.ts';
 import { runFileSchema } from './file-schema.ts';
@@ -37,9 +37,9 @@ export function readRunFile(text: string, file: string): Failure | SavedRun | Sc
     return fileError('this is not a failure file', 'tutti explore writes failure files');
   }
   const { format } = data;
-  if (typeof format === 'number' && format !== failureFormat) {
+  if (typeof format === 'number' && !readableFormats.includes(format)) {
     return fileError(
-      `the file has format ${format}, but this version of tutti reads format ${failureFormat}`,
+      `the file has format ${format}, but this version of tutti reads format ${readableFormats.join(' or ')}`,
       format > failureFormat ? 'update tutti' : 'run tutti explore again to write a new failure file',
     );
   }

@@ -1,0 +1,64 @@
+/** tutti 0.1.0 wrote the files in `fixtures/format-9`. Never record them again: users have files like these. */
+import { cpSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { expect, it } from 'vitest';
+import { failureFormat } from '../../../src/search/failures/failure.ts';
+import { tuttiIn } from '../../support/scenario-folder.ts';
+import { temporaryFolder } from '../../support/temporary-folder.ts';
+
+const fixtures = 'test/support/fixtures/format-9';
+
+function project() {
+  const folder = temporaryFolder({ '.git/HEAD': '' });
+  cpSync(fixtures, folder, { recursive: true });
+  const read = (file: string) => readFileSync(join(folder, file), 'utf8');
+  return {
+    read,
+    edit: (file: string, change: (text: string) => string) => writeFileSync(join(folder, file), change(read(file))),
+    command: (...words: string[]) => tuttiIn(folder, words),
+    json: async (...words: string[]) => JSON.parse((await tuttiIn(folder, [...words, '--json'])).out),
+  };
+}
+
+it.each(readdirSync(join(fixtures, 'failures')))('%s replays to its finding, shrunk and as found', async (name) => {
+  const { json, read } = project();
+  const file = `failures/${name}`;
+  const { format, finding, found } = JSON.parse(read(file));
+  expect(format).toBe(9);
+  const occurs = { exitCode: 1, answer: 'occurs', replayed: { finding: { key: finding.key } } };
+  expect(await json('replay', file)).toMatchObject(occurs);
+  if (found !== undefined) expect(await json('replay', file, '--found')).toMatchObject(occurs);
+});
+
+it('the regressions pass, and fail when their bugs are back', async () => {
+  const { json, edit } = project();
+  const replay = async () => (await json('replay', 'regressions', '--workers', '0')).files;
+  expect(await replay()).toMatchObject([{ verdict: 'passed' }, { verdict: 'passed' }]);
+  edit('fixed-protocol.yaml', (text) => text.replace('chat-server', 'newsfeed'));
+  edit('fixed-server.yaml', (text) => text.replace('restart: 1s', 'restart: 1s, env: { BUG: stuck }'));
+  expect(await replay()).toMatchObject([{ answer: 'occurs' }, { answer: 'occurs' }]);
+});
+
+it('another run than the recorded one is non-determinism only in the present format', async () => {
+  const { command, edit, json } = project();
+  const file = 'failures/sync-lost-power-loss.json';
+  // The version of Node is part of the recording, and the test runs on several.
+  edit(file, (text) => text.replace(/"v\d+\.\d+\.\d+"/, `"${process.version}"`));
+  edit(file, (text) => text.replace('"name": "lost"', '"name": "reverted"'));
+  const { out } = await command('replay', file);
+  expect(out).toContain('an earlier build of tutti wrote the file');
+  expect(await json('replay', file)).toMatchObject({ answer: 'cannot-run', changes: { changed: 'environment' } });
+  const { toolVersion } = await json('replay', file);
+  edit(file, (text) => JSON.stringify({ ...JSON.parse(text), format: failureFormat, toolVersion }));
+  expect(await json('replay', file)).toMatchObject({ answer: 'not-deterministic', exitCode: 4 });
+});
+
+it('accept takes the scope from a replay, and closes the file', async () => {
+  const { command, json, read } = project();
+  const file = 'failures/stuck-stuck-crashes.json';
+  await command('accept', file, '--reason', 'later');
+  expect(read('stuck.yaml')).toContain('{ finding: stuck, after: crashes, at: [server], served: none, reason: later }');
+  expect(await json('replay', file)).toMatchObject({ answer: 'occurs', isKnown: true });
+  const { files } = await json('replay', '--workers', '0');
+  expect(files.filter(({ state }: { state: string }) => state === 'accepted')).toMatchObject([{ file }]);
+});
