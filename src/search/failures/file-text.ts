@@ -6,7 +6,7 @@ import { readText } from '../../base/files/read.ts';
 import { errorAt } from '../../scenario/errors.ts';
 import type { ScenarioError } from '../../scenario/index.ts';
 import { didYouMean } from '../../scenario/values/wording.ts';
-import { type Failure, failureFormat, type SavedRun } from './failure.ts';
+import { type Failure, failureFormat, readableFormats, type SavedRun } from './failure.ts';
 import { runText } from './file-data.ts';
 import { withStoredPaths, withUsablePaths } from './file-paths.ts';
 import { runFileSchema } from './file-schema.ts';
@@ -37,9 +37,9 @@ export function readRunFile(text: string, file: string): Failure | SavedRun | Sc
     return fileError('this is not a failure file', 'tutti explore writes failure files');
   }
   const { format } = data;
-  if (typeof format === 'number' && format !== failureFormat) {
+  if (typeof format === 'number' && !readableFormats.includes(format)) {
     return fileError(
-      `the file has format ${format}, but this version of tutti reads format ${failureFormat}`,
+      `the file has format ${format}, but this version of tutti reads format ${readableFormats.join(' or ')}`,
       format > failureFormat ? 'update tutti' : 'run tutti explore again to write a new failure file',
     );
   }
@@ -90,11 +90,10 @@ export function isFailureText(text: string): boolean {
   }
 }
 
-/** Whether the text is valid JSON, but no failure file. Invalid JSON may be a damaged failure file. */
+/** Whether the text is valid JSON, but neither a failure nor a saved run. Invalid JSON may be a damaged failure file. */
 export function isOtherJson(text: string): boolean {
   try {
-    const data: unknown = JSON.parse(text);
-    return !isFailureData(data) || ('case' in data && !('finding' in data));
+    return !isFailureData(JSON.parse(text));
   } catch {
     return false;
   }
