@@ -7,11 +7,11 @@ import type { CheckResult, LogEvidence } from '../run/logs/check.ts';
 import { titleOf } from './block.ts';
 import { questionFacts } from './checked-facts.ts';
 import { exemptedLines, guaranteesText } from './finding.ts';
-import { pluralize } from './format.ts';
+import { pluralize, shortDuration } from './format.ts';
 import { type FindingBlock, fact, type Summary } from './summary.ts';
 
 export function checkSummary(checked: CheckResult, files: readonly string[]): Summary {
-  const { verdict, nodes, messages, deliveries, guarantees, counts, skippedChecks } = checked;
+  const { verdict, nodes, messages, deliveries, guarantees, counts, skippedChecks, deadlineUs, spanUs } = checked;
   const findings = rootFindingsOf(checked);
   const exempted = counts.exempted.filter(({ reason }) => exemptions[reason].state !== 'not expected');
   const figures = [
@@ -19,12 +19,15 @@ export function checkSummary(checked: CheckResult, files: readonly string[]): Su
     pluralize(nodes, 'node'),
     pluralize(messages, 'message'),
     pluralize(deliveries, 'delivery', 'deliveries'),
+    // Times in seconds would be read as milliseconds, and meet any deadline. A span that is too short shows that.
+    ...(deadlineUs === null || spanUs === null ? [] : [`in a log that spans ${shortDuration(spanUs)}`]),
   ];
+  const deadline = deadlineUs === null || spanUs === null ? '' : `, within ${shortDuration(deadlineUs)}`;
   return {
     findings: findings.map((finding) => blockOfLog(finding, guarantees)),
     counts: [],
     facts: [
-      ...fact('Checked', [guaranteesText(guarantees), ...exemptedLines(exempted)]),
+      ...fact('Checked', [guaranteesText(guarantees) + deadline, ...exemptedLines(exempted)]),
       ...fact('Unchecked', skippedChecks, 'warning'),
       ...questionFacts(checked),
     ],

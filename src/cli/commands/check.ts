@@ -9,8 +9,9 @@ import { pageOf } from '../../report/pictures/page.ts';
 import { summaryText } from '../../report/text.ts';
 import { tilesOfLog } from '../../report/tiles.ts';
 import { LogSeries } from '../../run/counters/log-series.ts';
-import { type CheckOptions, checkHistory, findMissingTime } from '../../run/logs/check.ts';
+import { type CheckOptions, checkHistory } from '../../run/logs/check.ts';
 import { Recording } from '../../run/logs/recording.ts';
+import { findTimeError } from '../../run/logs/time-errors.ts';
 import { parseClaims } from '../../scenario/claims.ts';
 import { defineCommand, jsonOption, type OptionValues, setOption } from '../options.ts';
 import { requireDistinctFiles } from '../pictures.ts';
@@ -51,8 +52,9 @@ function checkFiles(files: readonly string[], options: CheckOptions, terminal: T
     recording.read(file, readLines(file));
     if (recording.errors.length > 0) throw new InputError(recording.errors);
   }
-  const missingTime = findMissingTime(recording, options);
-  if (missingTime !== undefined) throw new InputError([missingTime]);
+  recording.sortByTime();
+  const timeError = findTimeError(recording, options);
+  if (timeError !== undefined) throw new InputError([timeError]);
   terminal.progress('checking');
   const observer = new LogSeries(recording);
   return { recording, checked: checkHistory(recording, options, observer), series: observer.series() };

@@ -66,7 +66,7 @@ function broadcastsOf(recording: Recording): Map<number, Broadcast> {
     const rooms = getOrCreate(pasts, node, () => new Map<number, Past>());
     const past = getOrCreate(rooms, recording.roomOf(seq), (): Past => ({ got: [] }));
     if (kind === 'delivered') past.got.push(message);
-    else if (kind === 'listed') for (const entry of settledEntriesOf(recording, seq)) past.got.push(entry);
+    else if (kind === 'listed') for (const entry of recording.messagesGotAt(seq)) past.got.push(entry);
     else {
       // A `broadcast` line that is logged after the message's delivery or acknowledgement does not show the send time.
       const got = arrived.has(message) ? [] : past.got.splice(0);
@@ -75,11 +75,4 @@ function broadcastsOf(recording: Recording): Map<number, Broadcast> {
     }
   }
   return broadcasts;
-}
-
-function settledEntriesOf(recording: Recording, seq: number): readonly number[] {
-  return recording.detailsOf<'listed'>(seq).messages.flatMap((item) => {
-    const { message, pending = false } = typeof item === 'object' ? item : { message: item };
-    return pending ? [] : recording.messages.numberOf(message);
-  });
 }

@@ -15,12 +15,9 @@ import {
   type Violation,
 } from '../../contract/index.ts';
 import { type Finding, type Judgement, judgeLog } from '../../judge/index.ts';
-import { errorAt } from '../../scenario/errors.ts';
-import type { ScenarioError } from '../../scenario/index.ts';
 import { findLossBehindEcho, findRoomWithoutOthers, hasReachedOthers } from './echoes.ts';
 import { beforeLog, eventsOf } from './events.ts';
 import { type EvidenceLine, evidenceLine, findEvidence } from './evidence.ts';
-import { timeForms } from './line.ts';
 import { findNotChecked } from './not-checked.ts';
 import type { Recording } from './recording.ts';
 import { findRemedy } from './remedies.ts';
@@ -45,7 +42,7 @@ export interface LogEvidence {
   readonly remedy: string | null;
   /** The line that shows the violation; null for the end of the history. */
   readonly at: EvidenceLine | null;
-  /** All relevant lines, including `at`, in file order. */
+  /** All relevant lines, including `at`, in the order of events. */
   readonly lines: readonly EvidenceLine[];
 }
 
@@ -67,6 +64,8 @@ export interface CheckResult extends Judgement {
   readonly persistence: Persistence;
   /** Null unless a latency limit is stated. */
   readonly deadlineUs: number | null;
+  /** The time from the first event to the last. Null unless the log is one file with a time on each line. */
+  readonly spanUs: number | null;
 }
 
 /** Gets the data for a chart, with the times of the log. A log without times, or of several files, has no such data. */
@@ -80,18 +79,6 @@ const defaultLatencyMs = 5_000;
 
 /** The same default that `heal.within` has in scenarios that run programs. */
 const defaultHealWithinMs = 180_000;
-
-/**
- * Returns an error if a latency limit is set and a line has no time, because that could hide a late message. A log of
- * several files needs no times, because its latency is not checked.
- */
-export function findMissingTime(recording: Recording, options: CheckOptions): ScenarioError | undefined {
-  const { files, firstUntimedSeq } = recording;
-  const latencyMs = options.latencyMs ?? recording.options?.latencyMs;
-  if (latencyMs === undefined || files.length > 1 || firstUntimedSeq === undefined) return undefined;
-  const location = { ...recording.locationOf(firstUntimedSeq), column: 1 };
-  return errorAt(location, '"time" is missing, and a latency limit needs it on every line', timeForms);
-}
 
 export function checkHistory(recording: Recording, options: CheckOptions, observer?: LogObserver): CheckResult {
   const settings = settingsOf(recording, options);
@@ -121,6 +108,7 @@ export function checkHistory(recording: Recording, options: CheckOptions, observ
     failedChecks,
     persistence,
     deadlineUs: settings.checksLatency ? settings.latencyLimitUs : null,
+    spanUs: recording.spanUs ?? null,
     skippedChecks: [
       ...findNotChecked(recording, settings, { rooms: [...checker.rooms.values()], counts, findings }),
       ...(persistence === 'untestable' ? ['whether messages survive a crash: no `read` or delivery shows it'] : []),

@@ -1,6 +1,6 @@
 /**
- * Translates a recording (a parsed log) to the events of the message checker. In one file, the order of lines is the
- * order of events. Several files have no common order: all lines of senders come first, and reads come last.
+ * Translates a recording (a parsed log) to the events of the message checker. The events of one file keep their
+ * order. Several files have no common order: all lines of senders come first, and reads come last.
  */
 import { getOrCreate } from '../../base/maps.ts';
 import type { Causes, HistoryEvent } from '../../checker/index.ts';
@@ -133,7 +133,7 @@ function eventAt(recording: Recording, seq: number): HistoryEvent {
   const atUs = recording.files.length === 1 ? recording.timeUsOf(seq) : undefined;
   switch (type) {
     case 'broadcast':
-      return { type: 'sent', node, room: room(), message: message(), content, ...marksOf(recording, seq), seq, atUs };
+      return { type: 'sent', node, room: room(), message: message(), content, ...recording.marksOf(seq), seq, atUs };
     case 'applied':
       return { type, node, room: room(), message: message(), content, seq, atUs };
     case 'peer':
@@ -200,10 +200,6 @@ function eventAt(recording: Recording, seq: number): HistoryEvent {
   }
 }
 
-function marksOf(recording: Recording, seq: number) {
-  return { isProbe: recording.isProbe(seq), mayBeRefused: recording.isUnderLoad(seq) };
-}
-
 function faultOf(recording: Recording, seq: number) {
   const { scope, name, onlyDelays, stepMs, peers: names } = recording.detailsOf<'fault' | 'recovered'>(seq);
   const peers = names?.map((peer) => recording.nodes.numberOf(peer));
@@ -222,12 +218,11 @@ function listChangeOf(recording: Recording, seq: number) {
 
 /** `extent` says which part of the room's history was read: `final` is all of it, after the test. */
 function readOf(recording: Recording, seq: number) {
-  const { extent, beyondHead, startLine = Number.POSITIVE_INFINITY } = recording.detailsOf<'read'>(seq);
+  const { extent, beyondHead } = recording.detailsOf<'read'>(seq);
   const items = recording
     .messagesReadAt(seq)
     .map(({ message, body }) => ({ message: recording.messages.textOf(message), content: body }));
-  let startedSeq = seq;
+  let startedSeq = recording.startOfRead(seq);
   if (recording.files.length > 1) startedSeq = extent === 'final' ? recording.length : beforeLog;
-  else while (startedSeq > 0 && recording.locationOf(startedSeq - 1).line >= startLine) startedSeq--;
   return { extent, items, startedSeq, beyondHead: beyondHead?.map(String) };
 }

@@ -196,11 +196,17 @@ export type LineOf<Kind extends EventKind> = Extract<HistoryLine, { event: Kind 
 
 /** Undefined if the line has no time in a known format. */
 export function timeUsOf({ time }: HistoryLine): number | undefined {
-  const ms = typeof time === 'string' && /^\d{4}-\d\d-\d\dT/.test(time) ? Date.parse(time) : time;
+  const isText = typeof time === 'string' && /^\d{4}-\d\d-\d\dT/.test(time);
+  const ms = isText ? Date.parse(time) : time;
   if (typeof ms !== 'number' || ms < 0) return undefined;
   // This rejects timestamps in microseconds or nanoseconds since 1970, which overflow a safe integer here.
-  const us = Math.round(ms * 1_000);
+  const us = Math.round(ms * 1_000) + (isText ? microsecondsOf(time) : 0);
   return Number.isSafeInteger(us) ? us : undefined;
+}
+
+/** `Date.parse` drops the digits after the milliseconds, but they decide the order of lines. */
+function microsecondsOf(isoTime: string): number {
+  return Number(/\.\d{3}(\d{1,3})/.exec(isoTime)?.[1]?.padEnd(3, '0') ?? 0);
 }
 
 /**

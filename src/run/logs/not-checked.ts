@@ -78,6 +78,7 @@ export function findNotChecked(
       'only some lines have a `time`',
     ],
     [hasSeveralFiles && order.includes('real-time'), 'messages keep real-time order', noOrder],
+    ...gapsOfSorting(recording),
     [
       !hasSeveralFiles && order.includes('real-time') && checked.rooms.some(hasUnacknowledgedEcho),
       "messages keep real-time order after a sender's own delivery",
@@ -95,6 +96,14 @@ export function findNotChecked(
     ],
   ];
   return gaps.flatMap(([isMissing, what, why]) => (isMissing ? [`whether ${what}: ${why}`] : []));
+}
+
+function gapsOfSorting(recording: Recording): readonly Gap[] {
+  const { files, firstBackwardSeq, firstUntimedSeq } = recording;
+  if (files.length > 1 || firstBackwardSeq === undefined || firstUntimedSeq === undefined) return [];
+  const backward = `the time goes back in line ${recording.locationOf(firstBackwardSeq).line}`;
+  const untimed = `line ${recording.locationOf(firstUntimedSeq).line} has no \`time\` to sort by`;
+  return [[true, 'the lines are in the order of events', `${backward}, but ${untimed}`]];
 }
 
 function gapsOfChanges(recording: Recording): readonly Gap[] {

@@ -3,8 +3,7 @@
  * numbers. Nodes, rooms and messages are numbered from 0, in the order in which the files name them.
  */
 
-import { defined } from '../../base/assert.ts';
-import { itemAt } from '../../base/lists.ts';
+import { itemAt, partitionPoint } from '../../base/lists.ts';
 import { doubles, integers, none } from '../../checker/column.ts';
 import { findContradiction } from '../../contract/index.ts';
 import { errorAt } from '../../scenario/errors.ts';
@@ -91,14 +90,17 @@ export class Recording {
   readonly messages = new Names();
   readonly files: RecordedFile[] = [];
   readonly errors: ScenarioError[] = [];
-  /** How many events there are. They are numbered from 0, in the order of the files. */
+  /** How many events there are. They are numbered from 0, in the order of the files until `sortByTime` is called. */
   length = 0;
   hasBodies = false;
   hasTimes = false;
   /** The first event whose line has no `time`. */
   firstUntimedSeq: number | undefined;
+  /** The first event with an earlier time than a line above it. */
+  firstBackwardSeq: number | undefined;
   /** The last `options` line of the log. It states the guarantees and other settings of the check. */
   options: LineOf<'options'> | undefined;
+  #latestUs = 0;
   readonly #counts = new Map<EventKind, number>();
   readonly #kinds = integers();
   readonly #nodes = integers();
@@ -107,13 +109,14 @@ export class Recording {
   readonly #lines = integers();
   readonly #bodyTexts: string[] = [];
   readonly #bodies = integers();
-  readonly #probes = new Set<number>();
-  readonly #underLoad = new Set<number>();
   readonly #timesUs = doubles();
   readonly #positions = doubles();
   /** The positions that are too large for a double to hold exactly, keyed by event index. */
-  readonly #largePositions = new Map<number, bigint>();
-  readonly #details = new Map<number, HistoryLine>();
+  #largePositions = new Map<number, bigint>();
+  /** The lines of `detailedKinds`, and each `broadcast` of a probe or under load. */
+  #details = new Map<number, HistoryLine>();
+  /** For each read with a `startLine`, the first event after the read began. */
+  #readStarts = new Map<number, number>();
   /** For each message, the index of its `broadcast` event. */
   readonly #broadcasts = integers();
   /**
@@ -161,6 +164,46 @@ export class Recording {
     else if (recorded.start === this.length) this.files.pop();
   }
 
+  /** Whether the log is one file with a time on each line. Only then do its times order events and measure waits. */
+  get hasClock(): boolean {
+    return this.files.length === 1 && this.hasTimes && this.firstUntimedSeq === undefined;
+  }
+
+  /** The time from the first event to the last, if the log has a clock. */
+  get spanUs(): number | undefined {
+    return this.hasClock ? this.#timesUs.get(this.length - 1) - this.#timesUs.get(0) : undefined;
+  }
+
+  /**
+   * Numbers the events in the order of their times, if the log has a clock. Events with equal times keep their order,
+   * and each event keeps its line number. Call this after the last file is read.
+   */
+  sortByTime(): void {
+    if (!this.hasClock || this.firstBackwardSeq === undefined) return;
+    const timesUs = Float64Array.from({ length: this.length }, (_, seq) => this.#timesUs.get(seq));
+    const oldSeqs = Int32Array.from(timesUs.keys()).sort((a, b) => itemAt(timesUs, a) - itemAt(timesUs, b) || a - b);
+    const newSeqs = new Int32Array(this.length);
+    for (const [seq, oldSeq] of oldSeqs.entries()) newSeqs[oldSeq] = seq;
+    const columns = [this.#kinds, this.#nodes, this.#rooms, this.#messages, this.#lines, this.#bodies];
+    const values = new Float64Array(this.length);
+    for (const column of [...columns, this.#timesUs, this.#positions]) {
+      for (let seq = 0; seq < this.length; seq++) values[seq] = column.get(itemAt(oldSeqs, seq));
+      for (let seq = 0; seq < this.length; seq++) column.set(seq, values[seq]);
+    }
+    // A read began before each of the lines that were written while it lasted.
+    for (const [read, start] of this.#readStarts)
+      this.#readStarts.set(
+        read,
+        newSeqs.subarray(start, read + 1).reduce((a, b) => Math.min(a, b)),
+      );
+    this.#readStarts = renumbered(this.#readStarts, newSeqs);
+    this.#details = renumbered(this.#details, newSeqs);
+    this.#largePositions = renumbered(this.#largePositions, newSeqs);
+    for (let message = 0; message < this.messages.texts.length; message++) this.#arrivals.set(message, none);
+    for (let seq = 0; seq < this.length; seq++) this.#index(seq);
+    this.firstBackwardSeq = undefined;
+  }
+
   kindOf(seq: number) {
     return eventKinds[this.#kinds.get(seq)] as Exclude<EventKind, 'options'>;
   }
@@ -200,6 +243,17 @@ export class Recording {
     });
   }
 
+  /** The messages that a node gets with this event, in order. A pending entry of a list does not count. */
+  messagesGotAt(seq: number): readonly number[] {
+    const kind = this.kindOf(seq);
+    if (kind === 'delivered' || kind === 'applied') return [this.messageOf(seq)];
+    if (kind !== 'read' && kind !== 'listed') return [];
+    return this.detailsOf<'listed'>(seq).messages.flatMap((item) => {
+      const { message, pending = false } = typeof item === 'object' ? item : { message: item };
+      return pending ? [] : this.messages.numberOf(message);
+    });
+  }
+
   bodyOf(seq: number): string | undefined {
     return this.#bodyTexts[this.#bodies.get(seq)];
   }
@@ -213,12 +267,15 @@ export class Recording {
     return this.#changes.has(message);
   }
 
-  isProbe(seq: number): boolean {
-    return this.#probes.has(seq);
+  marksOf(broadcastSeq: number): { readonly isProbe: boolean; readonly mayBeRefused: boolean } {
+    const line = this.#details.get(broadcastSeq);
+    const { probe = false, underLoad = false } = line?.event === 'broadcast' ? line : {};
+    return { isProbe: probe, mayBeRefused: underLoad };
   }
 
-  isUnderLoad(seq: number): boolean {
-    return this.#underLoad.has(seq);
+  /** The first event after the read began. */
+  startOfRead(seq: number): number {
+    return this.#readStarts.get(seq) ?? seq;
   }
 
   roomOf(seq: number): number {
@@ -255,16 +312,15 @@ export class Recording {
 
   /** Whether one node logged both events in one file, in this order. */
   isBefore(seq: number, other: number): boolean {
-    return seq < other && this.nodeOf(seq) === this.nodeOf(other) && this.#fileOf(seq) === this.#fileOf(other);
+    return seq < other && this.nodeOf(seq) === this.nodeOf(other) && this.fileOf(seq) === this.fileOf(other);
   }
 
   locationOf(seq: number): { readonly file: string; readonly line: number } {
-    return { file: this.#fileOf(seq).name, line: this.#lines.get(seq) };
+    return { file: this.fileOf(seq).name, line: this.#lines.get(seq) };
   }
 
-  #fileOf(seq: number): RecordedFile {
-    const file = this.files.findLast(({ start }) => start <= seq);
-    return defined(file, 'the file of an event');
+  fileOf(seq: number): RecordedFile {
+    return itemAt(this.files, partitionPoint(this.files, ({ start }) => start <= seq) - 1);
   }
 
   #add(parsed: HistoryLine, line: number): LineMistake | undefined {
@@ -286,9 +342,7 @@ export class Recording {
     if (parsed.event === 'broadcast') {
       const earlier = this.broadcastOf(message);
       if (earlier !== undefined) return this.#describeReuse(parsed, earlier);
-      this.#broadcasts.set(message, seq);
-      if (parsed.probe) this.#probes.add(seq);
-      if (parsed.underLoad) this.#underLoad.add(seq);
+      if (parsed.probe || parsed.underLoad) this.#details.set(seq, parsed);
     }
     const mistake = 'change' in parsed ? this.#addChange(parsed, message) : undefined;
     if (mistake !== undefined) return mistake;
@@ -303,8 +357,6 @@ export class Recording {
     if (parsed.event === 'broadcast' || (parsed.event === 'delivered' && this.#messageRooms.get(message) === none)) {
       this.#messageRooms.set(message, room);
     }
-    const hasArrived = parsed.event === 'delivered' || parsed.event === 'acknowledged';
-    if (hasArrived && this.#arrivals.get(message) === none) this.#arrivals.set(message, seq);
     this.#kinds.set(seq, eventKinds.indexOf(parsed.event));
     this.#nodes.set(seq, 'node' in parsed && parsed.node !== undefined ? this.nodes.numberOf(parsed.node) : none);
     this.#rooms.set(seq, room);
@@ -313,8 +365,18 @@ export class Recording {
     this.#bodies.set(seq, body);
     this.#counts.set(parsed.event, this.countOf(parsed.event) + 1);
     this.#addOptionalFields(parsed, seq, timeUs);
+    this.#index(seq);
     this.length++;
     return undefined;
+  }
+
+  /** Remembers the event if it is the broadcast or the first arrival of its message. */
+  #index(seq: number): void {
+    const kind = this.kindOf(seq);
+    const message = this.messageOf(seq);
+    if (kind === 'broadcast') this.#broadcasts.set(message, seq);
+    const hasArrived = kind === 'delivered' || kind === 'acknowledged';
+    if (hasArrived && this.#arrivals.get(message) === none) this.#arrivals.set(message, seq);
   }
 
   #addChange(parsed: LineOf<'edit' | 'delete' | 'removing'>, message: number): LineMistake | undefined {
@@ -344,12 +406,21 @@ export class Recording {
 
   #addOptionalFields(parsed: HistoryLine, seq: number, timeUs: number | undefined): void {
     if (timeUs === undefined) this.firstUntimedSeq ??= seq;
-    else this.hasTimes = true;
+    else {
+      this.hasTimes = true;
+      if (timeUs < this.#latestUs) this.firstBackwardSeq ??= seq;
+      this.#latestUs = timeUs;
+    }
     this.#timesUs.set(seq, timeUs);
     const position = parsed.event === 'delivered' ? positionOf(parsed) : undefined;
     if (typeof position === 'bigint') this.#largePositions.set(seq, position);
     else this.#positions.set(seq, position);
     if (detailedKinds.some((kind) => kind === parsed.event)) this.#details.set(seq, parsed);
+    if (parsed.event === 'read' && parsed.startLine !== undefined) {
+      let start = seq;
+      while (start > this.fileOf(seq).start && this.#lines.get(start - 1) >= parsed.startLine) start--;
+      this.#readStarts.set(seq, start);
+    }
     if (parsed.event !== 'read' && parsed.event !== 'listed') return;
     for (const { message } of this.messagesReadAt(seq))
       this.#messageRooms.set(message, this.#messageRooms.find(message) ?? this.roomOf(seq));
@@ -385,6 +456,10 @@ export class Recording {
   countOf(kind: EventKind): number {
     return this.#counts.get(kind) ?? 0;
   }
+}
+
+function renumbered<Value>(bySeq: ReadonlyMap<number, Value>, newSeqs: Int32Array): Map<number, Value> {
+  return new Map(Array.from(bySeq, ([seq, value]) => [itemAt(newSeqs, seq), value]));
 }
 
 function isUnclosedObject(text: string): boolean {

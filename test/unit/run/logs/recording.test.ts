@@ -1,6 +1,7 @@
 import { describe, expect, it } from 'vitest';
-import { checkHistory, findMissingTime } from '../../../../src/run/logs/check.ts';
+import { checkHistory } from '../../../../src/run/logs/check.ts';
 import { Recording } from '../../../../src/run/logs/recording.ts';
+import { findTimeError } from '../../../../src/run/logs/time-errors.ts';
 import { formatError } from '../../../../src/scenario/index.ts';
 
 function read(...lines: string[]): Recording {
@@ -103,10 +104,10 @@ describe('a time', () => {
 
   it('must be on every line under a latency limit', () => {
     const partly = read(shownAt('1'), shown);
-    expect(findMissingTime(partly, { latencyMs: 1 })).toMatchObject({ file: 'chat.jsonl', line: 2 });
-    expect(findMissingTime(read('{"event":"options","latencyMs":1}', shown), {})).toMatchObject({ line: 2 });
-    expect(findMissingTime(partly, {})).toBeUndefined();
-    expect(findMissingTime(read(shownAt('1')), { latencyMs: 1 })).toBeUndefined();
+    expect(findTimeError(partly, { latencyMs: 1 })).toMatchObject({ file: 'chat.jsonl', line: 2 });
+    expect(findTimeError(read('{"event":"options","latencyMs":1}', shown), {})).toMatchObject({ line: 2 });
+    expect(findTimeError(partly, {})).toBeUndefined();
+    expect(findTimeError(read(shownAt('1')), { latencyMs: 1 })).toBeUndefined();
   });
 });
 

@@ -1,0 +1,47 @@
+/** Finds the times of a log that make it unfit for a check. Several files need no times, and their times are ignored. */
+
+import { defined } from '../../base/assert.ts';
+import { errorAt } from '../../scenario/errors.ts';
+import type { ScenarioError } from '../../scenario/index.ts';
+import { quoteValue } from '../../scenario/values/wording.ts';
+import type { CheckOptions } from './check.ts';
+import { timeForms } from './line.ts';
+import type { Recording } from './recording.ts';
+
+/** The recording must be sorted by time. */
+export function findTimeError(recording: Recording, options: CheckOptions): ScenarioError | undefined {
+  return recording.hasClock ? findEarlyDelivery(recording) : findMissingTime(recording, options);
+}
+
+/** Under a latency limit, a line without a time could hide a late message. */
+function findMissingTime(recording: Recording, options: CheckOptions): ScenarioError | undefined {
+  const { files, firstUntimedSeq } = recording;
+  const latencyMs = options.latencyMs ?? recording.options?.latencyMs;
+  if (latencyMs === undefined || files.length > 1 || firstUntimedSeq === undefined) return undefined;
+  const location = { ...recording.locationOf(firstUntimedSeq), column: 1 };
+  return errorAt(location, '"time" is missing, and a latency limit needs it on every line', timeForms);
+}
+
+/** A delivery before its broadcast shows that the times do not give the order of events. */
+function findEarlyDelivery(recording: Recording): ScenarioError | undefined {
+  for (let seq = 0; seq < recording.length; seq++) {
+    for (const message of recording.messagesGotAt(seq)) {
+      const sentSeq = recording.broadcastOf(message);
+      if (sentSeq !== undefined && sentSeq > seq) return earlyDeliveryError(recording, seq, sentSeq);
+    }
+  }
+  return undefined;
+}
+
+function earlyDeliveryError(recording: Recording, seq: number, sentSeq: number): ScenarioError {
+  const timeUsOf = (event: number) => defined(recording.timeUsOf(event), 'the time of a line');
+  const earlyMs = (timeUsOf(sentSeq) - timeUsOf(seq)) / 1_000;
+  const location = { ...recording.locationOf(seq), column: 1 };
+  const name = quoteValue(recording.messages.textOf(recording.messageOf(sentSeq)));
+  const when = earlyMs === 0 ? 'at the same time as, but above,' : `${earlyMs} ms before`;
+  return errorAt(
+    location,
+    `line ${location.line} delivers message ${name} ${when} its broadcast in line ${recording.locationOf(sentSeq).line}`,
+    'if the lines come from several clocks, pass one file for each machine; otherwise log `broadcast` before the send',
+  );
+}
