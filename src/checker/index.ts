@@ -7,8 +7,14 @@ export { ClusterStatus, type StallReason } from './cluster/status.ts';
 export { asConsequence, byTimestamp, consequencesLast, mergeViolations, type RunFindings } from './findings.ts';
 export { describeKey, describeKeyUnder, describeStatus, namesOfKeys } from './key-phrases.ts';
 export type * from './messages/events.ts';
-export { type ExemptionReason, exemptionReasons, exemptions } from './messages/exemptions.ts';
-export type { FaultPeriod } from './messages/fault-log.ts';
+export {
+  type Exemption,
+  type ExemptionReason,
+  exemptionReasons,
+  exemptions,
+  type Miss,
+} from './messages/exemptions.ts';
+export type { FaultPeriod, Path } from './messages/fault-log.ts';
 export type * from './messages/findings.ts';
 export type { Ledger, LedgerEntry, LedgerState } from './messages/ledger.ts';
 export { MessageChecker } from './messages/message-checker.ts';

@@ -116,6 +116,10 @@ export class Anomalies {
     );
   }
 
+  exemptedIdsOf(kind: FindingKind, reason: ExemptionReason): ReadonlySet<MessageId> {
+    return this.#exempted.get(kind)?.get(reason) ?? new Set();
+  }
+
   has(kind: FindingKind, id: MessageId): boolean {
     return this.#violated.get(kind)?.has(id) === true;
   }

@@ -58,6 +58,8 @@ export interface MessageFindings {
    * description.
    */
   violations(): readonly Violation[];
+  /** The messages that an item of `counts.exempted` counts. */
+  exemptedIdsOf(exempted: ExemptedCount): ReadonlySet<MessageId>;
   /**
    * The names of all checks that failed. The findings may name fewer, because only the first violations of each
    * message and kind are kept.

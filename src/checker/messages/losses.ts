@@ -48,6 +48,8 @@ export interface Accounts {
   readonly nowUs: number | undefined;
   readonly anomalies: Anomalies;
   readonly ledger: LedgerBuilder;
+  /** Called for each missing delivery that has an exemption. The ledger lists only the first ones. */
+  readonly onExempted?: ((miss: Miss, exemption: Exemption) => void) | undefined;
 }
 
 export class LossCheck {
@@ -375,7 +377,9 @@ export class LossCheck {
     return atUs !== undefined && this.#latency.check({ message, receiver, seq, atUs }, anomalies);
   }
 
-  #addExemption({ message, receivers }: Miss, exemption: Exemption, { anomalies, ledger }: Accounts): void {
+  #addExemption(miss: Miss, exemption: Exemption, { anomalies, ledger, onExempted }: Accounts): void {
+    const { message, receivers } = miss;
+    onExempted?.(miss, exemption);
     anomalies.exempt(this.#isLost(message) ? 'lost' : 'not-delivered', message, exemption.reason);
     ledger.addExempted(message, this.#facts.guarantees.to === 'one' ? undefined : receivers[0]?.node, exemption);
   }

@@ -254,9 +254,13 @@ export class MessageChecker {
    * messages have had enough time to arrive. `otherFindings` are the invariant violations; their messages are removed
    * from the exemption counts.
    */
-  findings(isFinished: boolean, otherFindings: readonly ViolationDetails[] = []): MessageFindings {
+  findings(
+    isFinished: boolean,
+    otherFindings: readonly ViolationDetails[] = [],
+    onExempted?: Accounts['onExempted'],
+  ): MessageFindings {
     const anomalies = new Anomalies(this.#anomalies);
-    const ledger = this.#account(isFinished ? 'finished' : 'unfinished', anomalies).close(this.#pairCount);
+    const ledger = this.#account(isFinished ? 'finished' : 'unfinished', anomalies, onExempted).close(this.#pairCount);
     this.#declaredLosses.addRepaired(anomalies);
     assert(ledger.findings === 0 || anomalies.hasViolation, 'each finding of the ledger is reported');
     if (isClean(ledger)) assert(!this.#hasFailedProbe, 'the ledger shows the probe that a stuck receiver lacks');
@@ -266,6 +270,7 @@ export class MessageChecker {
     const timeOf = (seq: number | undefined) => (seq === undefined ? this.#nowUs : (this.#options.timeOf(seq) ?? 0));
     return {
       violations: () => anomalies.violations(timeOf),
+      exemptedIdsOf: ({ kind, reason }) => anomalies.exemptedIdsOf(kind, reason),
       failedChecks: [...anomalies.failedChecks].sort(),
       counts: {
         sent: messages.length,
@@ -286,9 +291,9 @@ export class MessageChecker {
     return this.#reads.gapsOf(read);
   }
 
-  #account(stage: Accounts['stage'], anomalies: Anomalies): LedgerBuilder {
+  #account(stage: Accounts['stage'], anomalies: Anomalies, onExempted?: Accounts['onExempted']): LedgerBuilder {
     const ledger = new LedgerBuilder(this.#options, this.#reads.ledger);
-    const accounts = { stage, nowUs: this.#nowUs, anomalies, ledger };
+    const accounts = { stage, nowUs: this.#nowUs, anomalies, ledger, onExempted };
     for (const room of this.#store.rooms.values()) {
       this.#losses.check(room, accounts);
       this.#versions.check(room, accounts);
