@@ -9,7 +9,7 @@ export {
   judgeRecordedRun,
   judgeTrial,
 } from './fix.ts';
-export { judgeLog } from './log.ts';
+export { type Doubt, type DoubtCause, judgeLog } from './log.ts';
 export { answerOfReplay, type ReplayAnswer } from './replay.ts';
 export {
   doubtsOf,

@@ -1,65 +1,113 @@
-/** Computes the verdict of a recorded log. */
+/** Computes the verdict of a recorded log. Each doubt makes it inconclusive, and says which line would decide. */
 
-import type { MessageCounts } from '../checker/index.ts';
-import type { Violation } from '../contract/index.ts';
+import { type ExemptionReason, exemptions } from '../checker/index.ts';
 import { nothingDelivered, onlyEchoes } from './expectations.ts';
-import { undecidedQuestion } from './run.ts';
 import { type Finding, type Judgement, merge, type OpenQuestion } from './verdict.ts';
+
+interface Advice {
+  /** Follows the observation of a doubt, after "and". */
+  readonly why: string;
+  readonly remedy: string;
+}
+
+const logOutcomes = 'log `acknowledged` or `rejected` when the sender gets the answer';
+const logFaults = 'log each `fault` and `joined`, and use --complete';
+const useOneFile = 'join the files into one, with a `time` on each line';
+
+/** The causes of doubt that only a log has, and the exemptions that need other advice in a log than in a run. */
+const advice = {
+  'no-outcome': { why: 'the log does not show whether it was acknowledged', remedy: logOutcomes },
+  'failed-send': {
+    why: 'the log shows no fault that explains why its send failed',
+    remedy: `log \`rejected\` if the service refused the message; otherwise ${logFaults}`,
+  },
+  echo: {
+    why: 'the delivery to its sender may be a local echo',
+    remedy: `${logOutcomes}, and log no \`delivered\` for a local echo`,
+  },
+  'faults-unknown': { why: 'only a fault would allow that, but the log may omit faults', remedy: logFaults },
+  'fault-elsewhere': {
+    why: 'only a fault would allow that, but several files do not show when faults happened',
+    remedy: `${useOneFile}, ${logFaults}`,
+  },
+  'no-common-clock': {
+    why: 'several files do not show whether it was sent while the client was in the room',
+    remedy: useOneFile,
+  },
+  'no-subscription': {
+    why: 'the log does not show whether the client was subscribed',
+    remedy: 'log `subscribed` when the server acknowledges a subscription',
+  },
+  'not-in-flight': {
+    why: 'it was sent too long before the end of the log to be in flight',
+    remedy: 'log `left` if a client is gone, or give each line a `time` and use --set deadlines.delivery',
+  },
+  'left-late': {
+    why: 'it may have been lost before the client left',
+    remedy: `${logOutcomes}, give each line a \`time\`, and use --set deadlines.delivery`,
+  },
+  'no-broadcast': {
+    why: 'no line shows that anyone sent it',
+    remedy: 'log `broadcast` for each message; with --unfinished, only those at the start may lack it',
+  },
+  'no-send-time': {
+    why: 'the log does not show whether it was sent before the client joined',
+    remedy: 'log `broadcast` before each send, and `joined` for a client that comes later',
+  },
+  'deadline-without-send': {
+    why: 'its deadline cannot be checked without the time of its send',
+    remedy: 'log `broadcast` before each send',
+  },
+  'deadline-without-clock': { why: 'its deadline cannot be checked in several files', remedy: useOneFile },
+  'lone-sender': {
+    why: 'the log shows no other member of its room',
+    remedy: 'log `joined` for the other members, or use --complete if the room has none',
+  },
+  'read-failed': {
+    why: 'that read got no answer',
+    remedy: 'let the client read the history, or use --set guarantees.history=none',
+  },
+} as const satisfies Record<string, Advice>;
+
+export type DoubtCause = keyof typeof advice | ExemptionReason;
+
+/** The messages for which the log cannot show, for one reason, whether the guarantees hold. */
+export interface Doubt {
+  readonly cause: DoubtCause;
+  /** What happened to the first of these messages, such as "bob never got m2 (chat.jsonl:4)". */
+  readonly observation: string;
+  readonly messageCount: number;
+}
 
 export interface LogFacts {
   readonly findings: readonly Finding[];
-  readonly counts: Pick<MessageCounts, 'ledger' | 'exempted'>;
-  /** The loss of a message that only its sender got. It is a violation, unless that delivery was a local echo. */
-  readonly lossBehindEcho: Violation | undefined;
-  /** A room in which the log shows nobody but the sender. */
-  readonly roomWithoutOthers: string | undefined;
+  readonly doubts: readonly Doubt[];
   /** `echoes` means that every delivery may be only the sender's local echo of its own message. */
   readonly deliveries: 'none' | 'echoes' | 'some';
-  /** Whether the log records every broadcast, join and fault. */
-  readonly isComplete: boolean;
-  /** Whether the log continues until the last message has arrived. */
-  readonly isFinished: boolean;
 }
 
-export function judgeLog(log: LogFacts): Judgement {
-  return merge({
-    findings: log.findings,
-    questions: questionsOfLog(log),
-  });
+export function judgeLog({ findings, doubts, deliveries }: LogFacts): Judgement {
+  if (deliveries === 'none') return merge({ findings, questions: [nothingDelivered] });
+  if (deliveries === 'echoes') return merge({ findings, questions: [onlyEchoes] });
+  return merge({ findings, questions: doubts.map(questionOf) });
 }
 
-const failedRead: OpenQuestion = {
-  kind: 'history',
-  reason: 'a final read got no answer',
-  remedy: 'let the client read the history, or use --set guarantees.history=none',
-};
-
-function echoQuestion({ messageId, room }: Violation): OpenQuestion {
+function questionOf({ cause, observation, messageCount }: Doubt): OpenQuestion {
+  const { why, remedy } = adviceOf(cause);
+  const others = messageCount > 1 ? ` (${messageCount} such messages)` : '';
   return {
-    kind: 'undecided',
-    reason: `only its sender got ${messageId} in room ${room}: the message is lost, unless that delivery was a local echo`,
-    remedy: 'log `acknowledged` when the server accepts a message, and log no `delivered` for a local echo',
+    kind: cause === 'read-failed' ? 'history' : 'undecided',
+    reason: `${observation}, and ${why}${others}`,
+    remedy,
   };
 }
 
-function loneSenderQuestion(room: string): OpenQuestion {
-  return {
-    kind: 'undecided',
-    reason: `no message of room ${room} reached anyone but its sender`,
-    remedy: 'log `joined` for the other members, or use --complete if the room has none',
-  };
+function adviceOf(cause: DoubtCause): Advice {
+  if (hasOwnAdvice(cause)) return advice[cause];
+  const { text, remedy = 'record the log until the system works again' } = exemptions[cause];
+  return { why: `that is undecided: ${text}`, remedy };
 }
 
-function questionsOfLog(log: LogFacts): readonly OpenQuestion[] {
-  const { deliveries, counts, lossBehindEcho, isComplete, isFinished } = log;
-  if (deliveries === 'none') return [nothingDelivered];
-  if (deliveries === 'echoes') return [onlyEchoes];
-  if (lossBehindEcho !== undefined) return [echoQuestion(lossBehindEcho)];
-  if (counts.exempted.some(({ reason }) => reason === 'read-failed')) return [failedRead];
-  if (!isFinished) return [];
-  if (log.roomWithoutOthers !== undefined) return [loneSenderQuestion(log.roomWithoutOthers)];
-  // In a log that may lack lines, undecided messages are normal, and the report only lists them. A room without any
-  // member still makes the verdict inconclusive.
-  const undecided = counts.ledger.undecidedLosses.find(({ reason }) => isComplete || reason === 'no-receiver');
-  return undecided === undefined ? [] : [undecidedQuestion(undecided)];
+function hasOwnAdvice(cause: DoubtCause): cause is keyof typeof advice {
+  return cause in advice;
 }

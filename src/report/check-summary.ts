@@ -13,7 +13,9 @@ import { type FindingBlock, fact, type Summary } from './summary.ts';
 export function checkSummary(checked: CheckResult, files: readonly string[]): Summary {
   const { verdict, nodes, messages, deliveries, guarantees, counts, skippedChecks, deadlineUs, spanUs } = checked;
   const findings = rootFindingsOf(checked);
-  const exempted = counts.exempted.filter(({ reason }) => exemptions[reason].state !== 'not expected');
+  // Without a finding, an undecided message is under `Open` or `Unchecked`.
+  const states = verdict === 'failed' ? ['tolerated', 'undecided'] : ['tolerated'];
+  const exempted = counts.exempted.filter(({ reason }) => states.includes(exemptions[reason].state));
   const figures = [
     ...(findings.length === 0 ? [] : [pluralize(findings.length, 'finding')]),
     pluralize(nodes, 'node'),

@@ -39,7 +39,7 @@ Exit codes:
   0   passed
   1   failed
   2   wrong options, or a file that cannot be read
-  3   inconclusive: nothing was delivered, or the log does not show whether a message was lost
+  3   inconclusive: the log does not show whether a message was lost, invented or late
   70  a bug in tutti`,
   action: checkAndPrint,
 });

@@ -15,7 +15,8 @@ import {
   type Violation,
 } from '../../contract/index.ts';
 import { type Finding, type Judgement, judgeLog } from '../../judge/index.ts';
-import { findLossBehindEcho, findRoomWithoutOthers, hasReachedOthers } from './echoes.ts';
+import { Doubts } from './doubts.ts';
+import { hasReachedOthers } from './echoes.ts';
 import { beforeLog, eventsOf } from './events.ts';
 import { type EvidenceLine, evidenceLine, findEvidence } from './evidence.ts';
 import { findNotChecked } from './not-checked.ts';
@@ -30,7 +31,7 @@ export interface CheckOptions {
   readonly healWithinMs?: number | undefined;
   /** The recording has every broadcast, join and fault. */
   readonly isComplete?: boolean | undefined;
-  /** The recording ends while messages are under way. A message that is missing at its end is then no violation. */
+  /** The recording begins and ends while messages are in flight. Those need not arrive. */
   readonly isUnfinished?: boolean | undefined;
 }
 
@@ -82,23 +83,20 @@ const defaultHealWithinMs = 180_000;
 
 export function checkHistory(recording: Recording, options: CheckOptions, observer?: LogObserver): CheckResult {
   const settings = settingsOf(recording, options);
-  const { guarantees, isComplete, coversStart, whyUnfinished } = settings;
-  const isFinished = whyUnfinished.length === 0;
-  const checker = checkerOf(recording, settings, { trustsOwnDeliveries: false, onLatency: observer?.onLatency });
-  const { violations, counts, hasDelivered, persistence, failedChecks } = checker.findings(isFinished);
+  const { guarantees, isComplete, isFinished } = settings;
+  const checker = checkerOf(recording, settings, observer?.onLatency);
+  const doubts = new Doubts(recording, checker, settings);
+  const checked = checker.findings(isFinished, [], (miss, exemption) => doubts.addMiss(miss, exemption));
+  const { violations, counts, hasDelivered, persistence, failedChecks } = checked;
   observer?.onFaults(checker.faults.periods());
   const findings = mergeViolations(violations()).map((violation) => withEvidence(recording, violation, isComplete));
-  const checkWithoutEchoes = () =>
-    checkerOf(recording, settings, { trustsOwnDeliveries: true }).findings(isFinished).violations();
-  const lossBehindEcho = findings.length > 0 ? undefined : findLossBehindEcho(checker, checkWithoutEchoes);
   // A client that gets nothing may have no line at all, so only a complete log shows that a sender was alone.
   const needsOthers = !isComplete && guarantees.to !== 'one';
-  const roomWithoutOthers = needsOthers ? findRoomWithoutOthers(checker) : undefined;
   const hasEvidence = hasDelivered && (!needsOthers || hasReachedOthers(checker));
   const withoutEvidence = hasDelivered || recording.countOf('delivered') > 0 ? 'echoes' : 'none';
   const deliveries = hasEvidence ? 'some' : withoutEvidence;
   return {
-    ...judgeLog({ findings, counts, deliveries, lossBehindEcho, roomWithoutOthers, isComplete, isFinished }),
+    ...judgeLog({ findings, doubts: doubts.close(checked), deliveries }),
     guarantees,
     nodes: recording.nodes.texts.length,
     messages: recording.messages.texts.filter((_, message) => !recording.isChange(message)).length,
@@ -112,11 +110,18 @@ export function checkHistory(recording: Recording, options: CheckOptions, observ
     skippedChecks: [
       ...findNotChecked(recording, settings, { rooms: [...checker.rooms.values()], counts, findings }),
       ...(persistence === 'untestable' ? ['whether messages survive a crash: no `read` or delivery shows it'] : []),
-      ...whyUnfinished.map(
-        (why) => `whether the ${coversStart ? 'last' : 'first and last'} messages reach everyone: ${why}`,
-      ),
+      ...gapsOfEnds(settings, doubts.inFlight.size),
     ],
   };
+}
+
+function gapsOfEnds({ isUnfinished, whyUnfinished }: ReturnType<typeof settingsOf>, inFlight: number): string[] {
+  if (whyUnfinished.length === 0) return [];
+  const why = [
+    ...whyUnfinished,
+    ...(inFlight > 0 ? [`${inFlight} ${inFlight === 1 ? 'is' : 'are'} in flight`] : []),
+  ].join('; ');
+  return [`whether the ${isUnfinished ? 'first and last' : 'last'} messages reach everyone: ${why}`];
 }
 
 function settingsOf({ files, options: logged }: Recording, options: CheckOptions) {
@@ -124,8 +129,12 @@ function settingsOf({ files, options: logged }: Recording, options: CheckOptions
     latencyMs = logged?.latencyMs,
     healWithinMs = logged?.healWithinMs ?? defaultHealWithinMs,
     isComplete = logged?.complete ?? false,
-    isUnfinished = logged?.unfinished,
+    isUnfinished = logged?.unfinished ?? false,
   } = options;
+  const whyUnfinished = [
+    ...(isUnfinished ? ['the recording is unfinished'] : []),
+    ...files.flatMap(({ name, cutOffLine }) => (cutOffLine === undefined ? [] : `${name}:${cutOffLine} is cut off`)),
+  ];
   return {
     guarantees: completeGuarantees(mergeGuarantees(logged, options.guarantees)),
     isCrashStop: logged?.crashStop ?? false,
@@ -135,10 +144,9 @@ function settingsOf({ files, options: logged }: Recording, options: CheckOptions
     isComplete,
     // Whether the log reaches back to the first message. Files of an unfinished recording may begin at different times.
     coversStart: files.length === 1 || !isUnfinished,
-    whyUnfinished: [
-      ...(isUnfinished ? ['the recording is unfinished'] : []),
-      ...files.flatMap(({ name, cutOffLine }) => (cutOffLine === undefined ? [] : `${name}:${cutOffLine} is cut off`)),
-    ],
+    isUnfinished,
+    isFinished: whyUnfinished.length === 0,
+    whyUnfinished,
   };
 }
 
@@ -146,12 +154,12 @@ function settingsOf({ files, options: logged }: Recording, options: CheckOptions
 function checkerOf(
   recording: Recording,
   settings: ReturnType<typeof settingsOf>,
-  options: { readonly trustsOwnDeliveries: boolean; readonly onLatency?: LogObserver['onLatency'] | undefined },
+  onLatency: LogObserver['onLatency'] | undefined,
 ): MessageChecker {
   const isOneFile = recording.files.length === 1;
   const checker = new MessageChecker({
     ...settings,
-    ...options,
+    onLatency,
     timeOf: (seq) => (isOneFile ? recording.timeUsOf(seq) : undefined),
     listsAllFaults: settings.isComplete && isOneFile,
     happensBefore: isOneFile ? undefined : (seq, other) => seq === beforeLog || recording.isBefore(seq, other),

@@ -1,14 +1,13 @@
-/** Lists the guarantees that a log cannot verify, each with the reason. */
+/** Lists what a log has not exercised, each with the reason. A message that may be missing is a doubt instead. */
 
 import { getOrCreate } from '../../base/maps.ts';
-import { type MessageCounts, nameOfMessage, type Room } from '../../checker/index.ts';
+import { exemptions, type MessageCounts, type MessageRecord, nameOfMessage, type Room } from '../../checker/index.ts';
 import type { Guarantees, Violation } from '../../contract/index.ts';
 import type { EventKind } from './line.ts';
 import type { Recording } from './recording.ts';
 
 interface Settings {
   readonly guarantees: Guarantees;
-  readonly checksLatency: boolean;
   /** The log has every send (`broadcast`), join and fault. */
   readonly isComplete: boolean;
 }
@@ -25,28 +24,32 @@ const noOrder = 'several files have no common order';
 
 export function findNotChecked(
   recording: Recording,
-  { guarantees, checksLatency, isComplete }: Settings,
+  { guarantees, isComplete }: Settings,
   checked: Checked,
 ): readonly string[] {
-  const { delivery, order, to: recipients, persisted } = guarantees;
+  const { order, to: recipients, persisted } = guarantees;
   const hasSeveralFiles = recording.files.length > 1;
-  const lacksFaults = !isComplete || hasSeveralFiles;
-  // The guarantees allow losses during faults, and the log may omit faults, so any loss could be legitimate.
-  const exemptsEveryLoss = lacksFaults && !persisted && (recipients !== 'connected' || delivery === 'at-most-once');
-  const isPubSub = (recipients === 'connected' || recipients === 'subscribed') && !exemptsEveryLoss;
-  const lacksSubscriptions = lacksFaults && recording.countOf('subscribed') === 0;
-  const unsent = recording.messages.texts.filter(
-    (_, message) => recording.broadcastOf(message) === undefined && !recording.isChange(message),
-  );
-  const unsentNames = recording.countOf('broadcast') > 0 ? listNames(unsent.map(nameOfMessage)) : 'delivered messages';
-  const { hasTwoReceivers, idleNodes, withoutPredecessor } = analyzeSessions(recording);
-  const hasUnexplainedLoss = checked.counts.exempted.some(
-    ({ kind, reason }) => kind !== 'duplicated' && (reason === 'faults-unknown' || reason === 'echo'),
-  );
+  const { hasTwoReceivers, withoutPredecessor } = analyzeSessions(recording);
+  const messages = checked.rooms.flatMap((room) => room.messages);
+  const namesOf = (test: (message: MessageRecord) => boolean) =>
+    messages.filter(test).map(({ id }) => nameOfMessage(id));
+  const rejected = namesOf(({ outcome, isProbe }) => outcome === 'rejected' && !isProbe);
+  const hasBroadcast = ({ id }: MessageRecord) => recording.broadcastOf(recording.messages.numberOf(id)) !== undefined;
+  const loggedLate = namesOf((message) => message.sentSeq < 0 && hasBroadcast(message));
+  const silentNodes = recipients === 'one' ? [] : findSilentNodes(recording, checked, isComplete);
   const gaps: readonly Gap[] = [
-    [unsent.length > 0 && !isComplete, `anyone sent ${unsentNames}`, 'no line has their event `broadcast`'],
-    // In a queue, no particular node must get a message.
-    ...(recipients === 'one' ? [] : gapsOfReceivers(recording, checked, isComplete)),
+    [
+      recording.countOf('broadcast') === 0 && messages.length > 0,
+      'anyone sent the delivered messages',
+      'no line has the event `broadcast`',
+    ],
+    [
+      order.length > 0 && loggedLate.length > 0,
+      `the order of sending holds for ${listNames(loggedLate)}`,
+      'the `broadcast` line follows a delivery or the acknowledgement',
+    ],
+    [rejected.length > 0, `${listNames(rejected)} would have arrived`, 'the send was rejected'],
+    [silentNodes.length > 0, `messages reach ${listNames(silentNodes)}`, 'no line shows a delivery there'],
     [recording.countOf('acknowledged') === 0, 'acknowledged messages are kept', 'no line has the event `acknowledged`'],
     [!recording.hasBodies, 'messages are altered', 'no line has a `body`'],
     [order.includes('total') && !hasTwoReceivers, 'all get the same order', 'no room has two nodes with deliveries'],
@@ -56,14 +59,11 @@ export function findNotChecked(
       'no node has deliveries on both sides',
     ],
     [
-      exemptsEveryLoss || (lacksFaults && hasUnexplainedLoss),
-      'messages are lost without a fault',
-      hasSeveralFiles ? noOrder : 'log all joins and faults, and use --complete',
-    ],
-    [
-      isPubSub && (hasSeveralFiles || (recipients === 'connected' && lacksSubscriptions)),
-      'subscribers get every message',
-      hasSeveralFiles ? noOrder : 'no line has the event `subscribed`',
+      checked.counts.exempted.some(
+        ({ kind, reason }) => kind === 'duplicated' && exemptions[reason].state === 'undecided',
+      ),
+      'a fault explains each repeated job',
+      'log each `fault` with a `time` in one file, and use --complete',
     ],
     ...gapsOfChanges(recording),
     [
@@ -71,7 +71,6 @@ export function findNotChecked(
       'a peer delivers a message without an earlier one that a crash lost',
       noOrder,
     ],
-    [checksLatency && hasSeveralFiles, 'messages are late', noOrder],
     [
       recording.hasTimes && recording.firstUntimedSeq !== undefined && recording.countOf('fault') > 0,
       'the system recovers in time after a fault',
@@ -83,16 +82,6 @@ export function findNotChecked(
       !hasSeveralFiles && order.includes('real-time') && checked.rooms.some(hasUnacknowledgedEcho),
       "messages keep real-time order after a sender's own delivery",
       'it may be a local echo, so log `acknowledged`',
-    ],
-    [
-      hasSeveralFiles && recipients === 'members' && !order.includes('total') && recording.countOf('joined') > 0,
-      'clients get every message after `joined`',
-      noOrder,
-    ],
-    [
-      hasSeveralFiles && recipients === 'members' && idleNodes.length > 0,
-      `${listNames(idleNodes)} missed anything after joining`,
-      noOrder,
     ],
   ];
   return gaps.flatMap(([isMissing, what, why]) => (isMissing ? [`whether ${what}: ${why}`] : []));
@@ -125,19 +114,6 @@ function gapsOfChanges(recording: Recording): readonly Gap[] {
   ];
 }
 
-function gapsOfReceivers(recording: Recording, checked: Checked, isComplete: boolean): readonly Gap[] {
-  const silentNodes = findSilentNodes(recording, checked, isComplete);
-  const partlyDelivered = checked.rooms.flatMap(partlyDeliveredWithoutSend);
-  return [
-    [
-      partlyDelivered.length > 0,
-      `all members had to get ${listNames(partlyDelivered)}`,
-      'no `broadcast` line precedes the first delivery',
-    ],
-    [silentNodes.length > 0, `messages reach ${listNames(silentNodes)}`, 'no line shows a delivery there'],
-  ];
-}
-
 /**
  * Names the clients without deliveries, unless a finding is about them. A client that has deliveries only in some of
  * its rooms is named with each other room.
@@ -167,17 +143,9 @@ function hasUnacknowledgedEcho({ messages }: Readonly<Room>): boolean {
   return messages.some(({ hasLateEcho, outcome }) => hasLateEcho && outcome === undefined);
 }
 
-/** Names the messages that a member lacks, and that may be older than its join, because their send time is unknown. */
-function partlyDeliveredWithoutSend({ messages, receivers }: Readonly<Room>): readonly string[] {
-  return messages
-    .filter((message) => message.sentSeq < 0 && receivers.some(({ deliveries }) => !deliveries.has(message)))
-    .map(({ id }) => nameOfMessage(id));
-}
-
 /**
  * A session is one node's time in a room since its join. `hasTwoReceivers`: some room has deliveries at two nodes.
- * `idleNodes`: nodes without a delivery since their last join. `withoutPredecessor`: messages that are first in some
- * session, and that no session has after another message.
+ * `withoutPredecessor`: messages that are first in some session, and that no session has after another message.
  */
 function analyzeSessions(recording: Recording) {
   const { nodes, messages } = recording;
@@ -205,12 +173,8 @@ function analyzeSessions(recording: Recording) {
   const withoutPredecessor = [...starts].filter(
     (message) => !hasPredecessor[message] && !firstDeliveries.delete(recording.roomOfMessage(message)),
   );
-  const idleNodes = [...hasDelivered].flatMap(([session, has]) =>
-    has ? [] : nodes.textOf(session % nodes.texts.length),
-  );
   return {
     hasTwoReceivers,
-    idleNodes: [...new Set(idleNodes)],
     withoutPredecessor: withoutPredecessor.map((message) => nameOfMessage(messages.textOf(message))),
   };
 }

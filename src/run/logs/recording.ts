@@ -80,6 +80,8 @@ export interface RecordedFile {
   readonly name: string;
   /** The index of the file's first event. */
   readonly start: number;
+  /** The index after the file's last event. */
+  end: number;
   /** The number of the last line, if that line is truncated. It is left out of the history. */
   cutOffLine?: number;
 }
@@ -135,7 +137,7 @@ export class Recording {
 
   /** Parses one file and appends its events. The same node name in several files refers to the same node. */
   read(file: string, lines: Iterable<string>): void {
-    const recorded: RecordedFile = { name: file, start: this.length };
+    const recorded: RecordedFile = { name: file, start: this.length, end: this.length };
     this.files.push(recorded);
     let line = 0;
     let cutOff: ScenarioError | undefined;
@@ -152,6 +154,7 @@ export class Recording {
       cutOff = undefined;
       const parsed = parseLine(text);
       const mistake = 'event' in parsed ? this.#add(parsed, line) : parsed;
+      recorded.end = this.length;
       if (mistake === undefined) continue;
       const error = errorAt({ file, line, column: 1 }, mistake.message, mistake.remedy);
       // A program that is killed may leave half a line at the end.

@@ -1,4 +1,4 @@
-/** Finds the times of a log that make it unfit for a check. Several files need no times, and their times are ignored. */
+/** Finds the times of a log that make it unfit for a check. Several files need no times, and are not sorted. */
 
 import { defined } from '../../base/assert.ts';
 import { errorAt } from '../../scenario/errors.ts';

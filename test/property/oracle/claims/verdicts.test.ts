@@ -1,6 +1,7 @@
 /**
  * Compares the verdict of `tutti check` with the textbook's definitions, on complete and incomplete logs. No good history
- * fails. A bad history passes only if the report lists each of its violations as unchecked.
+ * fails, and only a lost message of a crashed client leaves one in doubt. A bad history passes only if the report lists
+ * each of its violations as unchecked.
  */
 import { createHash } from 'node:crypto';
 import { describe, expect, it } from 'vitest';
@@ -56,22 +57,29 @@ function filesOf(steps: readonly Step[], role: 'peer' | 'client', form: (typeof 
 }
 
 const withoutSends = /anyone sent/;
-const withoutReceivers = [/messages reach [a-d]\b/, /all members had to get/];
-const withoutCauses = [withoutSends, /without an earlier one/, /lost without a fault/];
+const withoutReceivers = [/messages reach [a-d]\b/];
+const withoutCauses = [withoutSends, /without an earlier one/];
 
 /** The unchecked lines that can hide a violation of each check. */
 const admissions: Readonly<Record<string, readonly RegExp[]>> = {
-  validity: [withoutSends, /lost without a fault/],
+  validity: [withoutSends],
   undelivered: withoutReceivers,
   uniformity: withoutReceivers,
   'sender-order': withoutCauses,
   'causal-order': withoutCauses,
-  'total-order': [/all members had to get/, /without an earlier one/],
+  'total-order': [/without an earlier one/],
   'real-time': [withoutSends, /real-time order/],
 };
 
 function isAdmitted(check: string, { skippedChecks }: CheckResult): boolean {
   return skippedChecks.some((line) => admissions[check]!.some((pattern) => pattern.test(line)));
+}
+
+function hasPartialMessageOfStopped(steps: readonly Step[]): boolean {
+  const isStopped = (name: string) => steps.some(({ event, node }) => event === 'stopped' && node === name);
+  const isComplete = (id: string) =>
+    steps.filter(({ event, message }) => event === 'delivered' && message === id).length === nodes.length;
+  return steps.some(({ event, node, message }) => event === 'broadcast' && isStopped(node) && !isComplete(message));
 }
 
 describe.each(['peer', 'client'] as const)('a log of %ss', (role) => {
@@ -92,7 +100,9 @@ describe.each(['peer', 'client'] as const)('a log of %ss', (role) => {
       // tutti is stricter in one case: in a complete log, only a `fault` line excuses the lost message of a client.
       const isStricter = role === 'client' && form === 'complete' && steps.some(({ event }) => event === 'stopped');
       const alarms = result.findings.filter(({ check }) => !isStricter || check !== 'validity');
-      const doubts = result.questions.filter(({ kind }) => kind !== 'no-delivery');
+      // Without acknowledgements, the log does not show whether a crashed client's message had to survive.
+      const mayBeLost = role === 'client' && hasPartialMessageOfStopped(steps);
+      const doubts = result.questions.filter(({ kind }) => kind !== 'no-delivery' && !mayBeLost);
       if (violated.length === 0) expect([...alarms, ...doubts], label).toEqual([]);
       if (result.verdict === 'passed') expect(hidden, label).toEqual([]);
       verdicts.add(result.verdict);

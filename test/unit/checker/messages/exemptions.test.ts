@@ -440,7 +440,7 @@ describe('a log that may lack lines', () => {
       const sender = ['m1', 'm2', 'm3'].flatMap((id) => acknowledged(0, id));
       const verdictOf = (got: string) =>
         checkFiles([sender, at(0, `b subscribed; ${got}`)], { guarantees: { to: 'subscribed', order } }).verdict;
-      expect(verdictOf('b delivered m2; b delivered m3')).toBe('passed');
+      expect(verdictOf('b delivered m2; b delivered m3')).toBe('inconclusive');
       expect(verdictOf('b delivered m1; b delivered m3')).toBe('failed');
     },
   );

@@ -159,28 +159,23 @@ describe('a recorded history', () => {
 
   it('says what it could not check', () => {
     expect(checkLogs(['a delivered 1', 'a delivered 2\nb joined'], { isUnfinished: true }).skippedChecks).toEqual([
-      'whether anyone sent delivered messages: no line has their event `broadcast`',
-      'whether all members had to get 1, 2: no `broadcast` line precedes the first delivery',
+      'whether anyone sent the delivered messages: no line has the event `broadcast`',
       'whether messages reach b: no line shows a delivery there',
       'whether acknowledged messages are kept: no line has the event `acknowledged`',
       'whether messages are altered: no line has a `body`',
       'whether all get the same order: no room has two nodes with deliveries',
       'whether messages keep real-time order: several files have no common order',
-      'whether b missed anything after joining: several files have no common order',
       'whether the first and last messages reach everyone: the recording is unfinished',
     ]);
     expect(checkLogs(['a broadcast 1']).verdict).toBe('inconclusive');
   });
 
-  it('names messages that may be missing or invented', () => {
-    const lines = ['a broadcast 1=one', 'a delivered 1', 'a left', '1 acknowledged', 'b joined', 'b delivered 2'];
-    const { findings, skippedChecks } = checkLogs([lines.join('\n')]);
-    expect(findings).toEqual([]);
-    expect(skippedChecks).toEqual([
-      'whether anyone sent 2: no line has their event `broadcast`',
-      'whether all members had to get 2: no `broadcast` line precedes the first delivery',
-      'whether anything is missing before 2: no node has deliveries on both sides',
-    ]);
+  it.each([
+    ['a broadcast 1; a delivered 1; a left; b joined; b delivered 2', 'anything is missing before 2'],
+    ['b delivered 1; a broadcast 1', 'the order of sending holds for 1'],
+    ['a broadcast 1; b delivered 1; a broadcast 2; 2 rejected', '2 would have arrived: the send was rejected'],
+  ])('names the messages of %s that it has not tested', (events, line) => {
+    expect(checkLine(events).skippedChecks.join()).toContain(`whether ${line}`);
   });
 
   it.each([
@@ -208,22 +203,16 @@ describe('a recorded history', () => {
     expect([findings.length, counts.violated]).toEqual([1, { duplicated: 1_200 }]);
   });
 
-  it('exempts a loss under at-most-once, unless the log has all faults', () => {
+  it('cannot judge a loss under at-most-once, unless the log has all faults', () => {
     const log = ['b joined\na broadcast 1\na broadcast 2\nb delivered 2'];
     const guarantees = { delivery: 'at-most-once' } as const;
-    const { verdict, counts, skippedChecks } = checkLogs(log, { guarantees });
-    expect([verdict, counts.exempted]).toEqual(['passed', [{ kind: 'lost', reason: 'faults-unknown', count: 1 }]]);
-    expect(skippedChecks).toContain(
-      'whether messages are lost without a fault: log all joins and faults, and use --complete',
-    );
+    expect(checkLogs(log, { guarantees }).verdict).toBe('inconclusive');
     expect(checkLogs(log, { guarantees, isComplete: true }).counts.violated).toEqual({ lost: 1 });
   });
 
-  it.each(['connected', 'subscribed'] as const)('says that several files cannot show losses under to: %s', (to) => {
+  it.each(['connected', 'subscribed'] as const)('does not pass a gap in several files under to: %s', (to) => {
     const logs = ['a broadcast 1\na broadcast 2\na broadcast 3', 'b subscribed\nb delivered 1\nb delivered 3'];
-    expect(checkLogs(logs, { guarantees: { to } }).skippedChecks).toContain(
-      'whether subscribers get every message: several files have no common order',
-    );
+    expect(checkLogs(logs, { guarantees: { to } }).verdict).toBe('inconclusive');
   });
 
   describe('under to: subscribed', () => {
@@ -314,10 +303,9 @@ describe('a message that only its sender got', () => {
     expect(checkLine(events, { guarantees, isUnfinished }).verdict).toBe(verdict);
   });
 
-  it('stays unchecked if the guarantees may allow its loss', () => {
-    const { verdict, skippedChecks } = checkLine(skipped, { guarantees: { ...guarantees, delivery: 'at-most-once' } });
-    expect(verdict).toBe('passed');
-    expect(skippedChecks.join()).toContain('whether messages are lost without a fault');
+  it('is a doubt also if the guarantees may allow its loss', () => {
+    const { verdict } = checkLine(skipped, { guarantees: { ...guarantees, delivery: 'at-most-once' } });
+    expect(verdict).toBe('inconclusive');
   });
 });
 

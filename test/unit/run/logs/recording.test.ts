@@ -69,7 +69,9 @@ describe('a log', () => {
     expect(recording.errors).toEqual([]);
     const { verdict, skippedChecks } = checkHistory(recording, { isUnfinished: false });
     expect(verdict).toBe('passed');
-    expect(skippedChecks).toContain('whether the last messages reach everyone: chat.jsonl:6 is cut off');
+    expect(skippedChecks).toContain(
+      'whether the last messages reach everyone: chat.jsonl:6 is cut off; 1 is in flight',
+    );
     expect(errorsOf(...lines, '{"event":"deliv', last)).toHaveLength(1);
   });
 

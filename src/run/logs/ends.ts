@@ -1,0 +1,187 @@
+/**
+ * Decides which messages are in flight when an unfinished log begins or ends, or when a client leaves. If the log has a clock, a message is in
+ * flight for at most the latency limit. The order of lines is further evidence, and the only one without a clock.
+ */
+
+import { itemAt, partitionPoint } from '../../base/lists.ts';
+import { getOrCreate } from '../../base/maps.ts';
+import type { MessageChecker, MessageRecord, Miss, Path, Receiver, Room } from '../../checker/index.ts';
+import type { Recording } from './recording.ts';
+
+export interface Limits {
+  readonly checksLatency: boolean;
+  readonly latencyLimitUs: number;
+  readonly recoveryLimitUs: number;
+}
+
+/** In this share at each end of a file, messages may overtake each other at will. A busy system has many in flight. */
+const edgeShare = 0.1;
+
+/** The newest messages that a receiver, or all consumers of a queue, got. Each number is the event of a send. */
+interface Progress {
+  readonly newestOfSender: ReadonlyMap<number | undefined, number>;
+  /** The newest message that had arrived when the newest of all was sent. */
+  readonly settledSeq: number;
+}
+
+export class LogEnds {
+  readonly #recording: Recording;
+  readonly #checker: MessageChecker;
+  readonly #limits: Limits;
+  readonly #progress = new Map<Receiver | Room, Progress>();
+  readonly #medians = new Map<Room, number>();
+
+  /** The checker must have recorded the whole log. */
+  constructor(recording: Recording, checker: MessageChecker, limits: Limits) {
+    this.#recording = recording;
+    this.#checker = checker;
+    this.#limits = limits;
+  }
+
+  /** Whether the missing delivery may still come after the end of the log. */
+  isInFlight(miss: Miss): boolean {
+    const { hasClock, length } = this.#recording;
+    if (Number.isFinite(miss.skippedSeq) || this.isDueBy(miss, length - 1)) return false;
+    if (hasClock && this.#limits.checksLatency) return true;
+    const { sentSeq, committedSeq } = miss.message;
+    const seq = sentSeq < 0 ? Math.min(committedSeq, length - 1) : sentSeq;
+    return this.#shareBefore(seq) >= 1 - edgeShare || !this.#isLeftBehind(miss);
+  }
+
+  /**
+   * Whether the message had to arrive before this event. A fault on its path gives the system the recovery limit. False
+   * if the log has no clock.
+   */
+  isDueBy(path: Path, seq: number): boolean {
+    const { latencyLimitUs, recoveryLimitUs } = this.#limits;
+    const { faults } = this.#checker;
+    const atUs = this.#recording.timeUsOf(seq);
+    const sinceUs = path.message.sentUs ?? path.message.committedUs;
+    if (atUs === undefined || sinceUs === undefined) return false;
+    if (atUs <= faults.holds.deadlineUs(sinceUs, latencyLimitUs)) return false;
+    const fault = faults.find(path, (each) => {
+      const { startSeq, endUs = atUs } = each;
+      return startSeq < seq && atUs <= endUs + recoveryLimitUs && !faults.hasRecovered(path, each);
+    });
+    return fault === undefined;
+  }
+
+  /**
+   * Whether the message had to arrive before the receiver left. Without a clock, that is so if most messages of the
+   * membership were sent after this one, unless the client has crashed.
+   */
+  isDueByLeave(message: MessageRecord, receiver: Receiver): boolean {
+    const recording = this.#recording;
+    const { joinedSeq, leavingSeq } = receiver;
+    if (recording.files.length > 1 || !Number.isFinite(leavingSeq) || message.sentSeq <= joinedSeq) return false;
+    if (recording.hasClock) return this.isDueBy({ message, receivers: [receiver] }, leavingSeq);
+    if (recording.kindOf(leavingSeq) === 'stopped') return false;
+    const countBefore = (seq: number) => partitionPoint(message.room.messages, ({ sentSeq }) => sentSeq <= seq);
+    const total = countBefore(leavingSeq) - countBefore(joinedSeq);
+    return countBefore(leavingSeq) - countBefore(message.sentSeq) > total / 2 + 1;
+  }
+
+  /** Several files have no common clock, but the times of one file show if it goes on for more than the latency limit. */
+  isOldInOwnFile(seq: number): boolean {
+    const recording = this.#recording;
+    const remainingUs = (recording.timeUsOf(recording.fileOf(seq).end - 1) ?? 0) - (recording.timeUsOf(seq) ?? 0);
+    return remainingUs > this.#limits.latencyLimitUs;
+  }
+
+  /** Whether the event is within the latency limit of the log's start or, without a clock, at the edge of its file. */
+  isAtStart(seq: number): boolean {
+    if (!this.#recording.hasClock) return this.#shareBefore(seq) <= edgeShare;
+    return this.#positionOf(seq) - this.#positionOf(0) <= this.#limits.latencyLimitUs;
+  }
+
+  /**
+   * Returns the numbers of the messages without a `broadcast` line that may be older than the log. Such a message is at
+   * the start of the log, or some node gets it before all logged messages, as a new client that loads the history does.
+   */
+  findOlderMessages(): ReadonlySet<number> {
+    const recording = this.#recording;
+    const older = new Set<number>();
+    // For each node, the rooms in which it has got a logged message since it last started or joined.
+    const currentRooms = new Map<number, Set<number>>();
+    for (let seq = 0; seq < recording.length; seq++) {
+      const kind = recording.kindOf(seq);
+      const roomsOfNode = getOrCreate(currentRooms, recording.nodeOf(seq), () => new Set<number>());
+      if (kind === 'restarted') roomsOfNode.clear();
+      if (kind === 'joined') roomsOfNode.delete(recording.roomOf(seq));
+      const isFromTop = kind === 'read' || (kind === 'listed' && recording.detailsOf<'listed'>(seq).keptAbove === 0);
+      const rooms = isFromTop ? new Set<number>() : roomsOfNode;
+      const isOutcome = kind === 'acknowledged' || kind === 'unknown';
+      for (const message of isOutcome ? [recording.messageOf(seq)] : recording.messagesGotAt(seq)) {
+        const room = recording.roomOf(seq);
+        if (recording.broadcastOf(message) !== undefined) for (const each of [rooms, roomsOfNode]) each.add(room);
+        else if (!rooms.has(room) || this.#isAtEdgeOfStart(seq)) older.add(message);
+      }
+    }
+    return older;
+  }
+
+  #isAtEdgeOfStart(seq: number): boolean {
+    const isByDeadline = this.#recording.hasClock && this.#limits.checksLatency;
+    return this.isAtStart(seq) && (isByDeadline || this.#shareBefore(seq) <= edgeShare);
+  }
+
+  /**
+   * Whether the log has gone on without the message. In one file, this history shows that:
+   *
+   * 1. m1 is sent, and then m2.
+   * 2. bob gets m2.
+   * 3. m3 is sent, and bob gets it too, but still not m1.
+   *
+   * Without a clock, it is enough that bob gets a later message of the same sender, or that most of the messages that
+   * reached anyone were sent after m1.
+   */
+  #isLeftBehind(miss: Miss): boolean {
+    const { hasClock, files } = this.#recording;
+    const { sender, sentSeq, room } = miss.message;
+    if (sentSeq < 0) return false;
+    const { newestOfSender, settledSeq } = this.#progressOf(miss);
+    const isOvertaken = sentSeq < (newestOfSender.get(sender) ?? -1);
+    if (files.length > 1) return isOvertaken || (this.#shareBefore(sentSeq) < 0.5 && this.isOldInOwnFile(sentSeq));
+    if (sentSeq < settledSeq) return true;
+    return !hasClock && (isOvertaken || sentSeq < getOrCreate(this.#medians, room, () => medianSendOf(room)));
+  }
+
+  #progressOf({ receivers, message: { room } }: Miss): Progress {
+    const key = receivers.length === 1 ? itemAt(receivers, 0) : room;
+    return getOrCreate(this.#progress, key, () => progressOf(receivers));
+  }
+
+  /** The share of its file that lies before the event: in time if the log has a clock, and otherwise in lines. */
+  #shareBefore(seq: number): number {
+    const { start, end } = this.#recording.fileOf(seq);
+    const size = this.#positionOf(end - 1) - this.#positionOf(start);
+    return size === 0 ? (seq - start) / (end - start) : (this.#positionOf(seq) - this.#positionOf(start)) / size;
+  }
+
+  #positionOf(seq: number): number {
+    return (this.#recording.hasClock ? this.#recording.timeUsOf(seq) : undefined) ?? seq;
+  }
+}
+
+function progressOf(receivers: readonly Receiver[]): Progress {
+  const newestOfSender = new Map<number | undefined, number>();
+  let newestSeq = -1;
+  let settledSeq = -1;
+  const visitAll = (visit: (message: MessageRecord, seq: number) => void) => {
+    for (const { deliveries } of receivers) deliveries.forEach(visit);
+  };
+  visitAll(({ sender, sentSeq }) => {
+    newestOfSender.set(sender, Math.max(newestOfSender.get(sender) ?? -1, sentSeq));
+    newestSeq = Math.max(newestSeq, sentSeq);
+  });
+  visitAll(({ sentSeq }, seq) => {
+    if (seq < newestSeq) settledSeq = Math.max(settledSeq, sentSeq);
+  });
+  return { newestOfSender, settledSeq };
+}
+
+/** Most of the room's messages that reached anyone were sent at this event or later. */
+function medianSendOf({ messages }: Room): number {
+  const arrived = messages.filter(({ firstReceiver }) => firstReceiver !== undefined);
+  return arrived[Math.ceil(arrived.length / 2) - 1]?.sentSeq ?? -1;
+}

@@ -1,0 +1,107 @@
+/**
+ * Finds messages that a client lacks, and whose send the log cannot place before or after the client's join. The
+ * checker expects only the messages that are known to follow a join, so it reports none of these.
+ */
+
+import { groupBy, partitionPoint } from '../../base/lists.ts';
+import type { MessageRecord, Receiver, Room } from '../../checker/index.ts';
+import type { NodeId } from '../../contract/index.ts';
+import type { LogEnds } from './ends.ts';
+import type { Recording } from './recording.ts';
+
+interface Lack {
+  readonly node: NodeId;
+  readonly message: MessageRecord;
+}
+
+interface Search {
+  readonly recording: Recording;
+  readonly ends: LogEnds;
+  /** Messages may be older than the log, and its files may begin and end at different times. */
+  readonly isUnfinished: boolean;
+  /** Whether a client must get messages only while it is subscribed. */
+  readonly needsSubscription: boolean;
+  /** Whether the message must arrive at all. */
+  isExpected(message: MessageRecord): boolean;
+}
+
+/** Yields one message for each such client. A search for all would take the product of clients and messages. */
+export function* findUnplaced(room: Readonly<Room>, search: Search): Iterable<Lack> {
+  const { recording, ends, isUnfinished, needsSubscription, isExpected } = search;
+  const isOneFile = recording.files.length === 1;
+  if (isOneFile && isUnfinished) return;
+  const expected = room.messages.filter(isExpected);
+  const unsent = expected
+    .filter(({ sentSeq, firstReceiver }) => sentSeq < 0 && firstReceiver !== undefined)
+    .sort((a, b) => a.committedSeq - b.committedSeq);
+  if (isOneFile && unsent.length === 0) return;
+  const ofSenders = isUnfinished ? dueMessagesBySender(expected, ends) : [];
+  for (const node of room.clients) {
+    const receiver = room.receiverOf(node);
+    // A displayed list need not reach back to the join.
+    if (receiver === undefined || receiver.showsList) continue;
+    const { joinedSeq, state, subscriptions } = receiver;
+    const got = deliveriesOfNode(receiver);
+    const isLacking = (message: MessageRecord) => {
+      if (got.has(message)) return false;
+      if (isOneFile) return message.sentSeq < 0 && joinedSeq < message.committedSeq;
+      return message.sentSeq < 0 || (joinedSeq >= 0 && !recording.isBefore(message.sentSeq, joinedSeq));
+    };
+    const hasUnsubscribed = needsSubscription && Number.isFinite(subscriptions.at(-1)?.endSeq);
+    let message: MessageRecord | undefined;
+    if (state !== 'member' || hasUnsubscribed)
+      message = isUnfinished ? undefined : findSkipped(receiver, (each) => isExpected(each) && isLacking(each));
+    else if (isUnfinished) message = findMostlyLacking(ofSenders, got);
+    else if (isOneFile) message = findAfterJoin(unsent, receiver, isLacking);
+    else message = (joinedSeq < 0 ? unsent : expected).find(isLacking);
+    if (message !== undefined) yield { node, message };
+  }
+}
+
+/** The deliveries in all memberships of the client. */
+export function deliveriesOfNode(latest: Receiver): ReadonlySet<MessageRecord> {
+  const got = new Set<MessageRecord>();
+  for (let receiver: Receiver | undefined = latest; receiver !== undefined; receiver = receiver.previous)
+    for (const message of receiver.deliveries.messages()) got.add(message);
+  return got;
+}
+
+/** A client that has left need not get the messages after its last delivery. So only earlier ones are in doubt. */
+function findSkipped({ deliveries }: Receiver, isLacking: (message: MessageRecord) => boolean) {
+  return deliveries
+    .messages()
+    .flatMap(({ predecessors, previousOfSender }) => predecessors.concat(previousOfSender ?? []))
+    .find(isLacking);
+}
+
+function findAfterJoin(
+  byFirstArrival: readonly MessageRecord[],
+  { joinedSeq }: Receiver,
+  isLacking: (message: MessageRecord) => boolean,
+): MessageRecord | undefined {
+  const first = partitionPoint(byFirstArrival, ({ committedSeq }) => committedSeq < joinedSeq);
+  for (let index = first; index < byFirstArrival.length; index++) {
+    const message = byFirstArrival[index];
+    if (message !== undefined && isLacking(message)) return message;
+  }
+  return undefined;
+}
+
+/** For each sender, its messages up to the last one that reached anyone, or that had time to. */
+function dueMessagesBySender(messages: readonly MessageRecord[], ends: LogEnds): readonly (readonly MessageRecord[])[] {
+  const sent = messages.filter(({ sender }) => sender !== undefined);
+  const isDue = ({ firstReceiver, sentSeq }: MessageRecord) =>
+    firstReceiver !== undefined || ends.isOldInOwnFile(sentSeq);
+  return groupBy(sent, ({ sender }) => sender)
+    .map((own) => own.slice(0, own.findLastIndex(isDue) + 1))
+    .filter(({ length }) => length > 2);
+}
+
+/** The first and last messages of a sender may lie outside the client's file, but not most of them. */
+function findMostlyLacking(ofSenders: readonly (readonly MessageRecord[])[], got: ReadonlySet<MessageRecord>) {
+  for (const own of ofSenders) {
+    const lacking = own.filter((message) => !got.has(message));
+    if (lacking.length > own.length / 2 + 1) return lacking[Math.floor(lacking.length / 2)];
+  }
+  return undefined;
+}
