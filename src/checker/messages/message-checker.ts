@@ -552,7 +552,6 @@ export class MessageChecker {
    * order, it may do so at any time. Peer-to-peer nodes have no local echoes, because they are the system.
    */
   #isLocalEcho(message: MessageRecord, receipt: Receipt): boolean {
-    if (this.#options.trustsOwnDeliveries) return false;
     const { order, to } = this.#options.guarantees;
     if (receipt.node !== message.sender || to === 'one') return false;
     const hasOthers = message.room.clients.length > 1;

@@ -51,8 +51,6 @@ export interface MessageCheckerOptions {
    * explain.
    */
   readonly listsAllFaults: boolean;
-  /** Whether to assume that no delivery is a local echo. */
-  readonly trustsOwnDeliveries?: boolean;
   /** For histories without a common clock: whether the first event surely happened before the second. */
   readonly happensBefore?: ((seq: number, other: number) => boolean) | undefined;
   /** The time of the latest packet from or to the node. Not available for a recorded log. */
