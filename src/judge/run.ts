@@ -162,7 +162,7 @@ const uncheckedState: OpenQuestion = {
   remedy: 'let a user log in a second time, with the same `name` and another `device`',
 };
 
-export function undecidedQuestion({ message, room, receiver, reason }: LedgerEntry): OpenQuestion {
+function undecidedQuestion({ message, room, receiver, reason }: LedgerEntry): OpenQuestion {
   const lack = receiver === null ? 'nobody got' : `${receiver} never got`;
   return questionAbout(`${lack} ${message} in room ${room}`, reason);
 }
