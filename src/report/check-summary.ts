@@ -7,24 +7,29 @@ import type { CheckResult, LogEvidence } from '../run/logs/check.ts';
 import { titleOf } from './block.ts';
 import { questionFacts } from './checked-facts.ts';
 import { exemptedLines, guaranteesText } from './finding.ts';
-import { pluralize } from './format.ts';
+import { pluralize, shortDuration } from './format.ts';
 import { type FindingBlock, fact, type Summary } from './summary.ts';
 
 export function checkSummary(checked: CheckResult, files: readonly string[]): Summary {
-  const { verdict, nodes, messages, deliveries, guarantees, counts, skippedChecks } = checked;
+  const { verdict, nodes, messages, deliveries, guarantees, counts, skippedChecks, deadlineUs, spanUs } = checked;
   const findings = rootFindingsOf(checked);
-  const exempted = counts.exempted.filter(({ reason }) => exemptions[reason].state !== 'not expected');
+  // Without a finding, an undecided message is under `Open` or `Unchecked`.
+  const states = verdict === 'failed' ? ['tolerated', 'undecided'] : ['tolerated'];
+  const exempted = counts.exempted.filter(({ reason }) => states.includes(exemptions[reason].state));
   const figures = [
     ...(findings.length === 0 ? [] : [pluralize(findings.length, 'finding')]),
     pluralize(nodes, 'node'),
     pluralize(messages, 'message'),
     pluralize(deliveries, 'delivery', 'deliveries'),
+    // Times in seconds would be read as milliseconds, and meet any deadline. A span that is too short shows that.
+    ...(deadlineUs === null || spanUs === null ? [] : [`in a log that spans ${shortDuration(spanUs)}`]),
   ];
+  const deadline = deadlineUs === null || spanUs === null ? '' : `, within ${shortDuration(deadlineUs)}`;
   return {
     findings: findings.map((finding) => blockOfLog(finding, guarantees)),
     counts: [],
     facts: [
-      ...fact('Checked', [guaranteesText(guarantees), ...exemptedLines(exempted)]),
+      ...fact('Checked', [guaranteesText(guarantees) + deadline, ...exemptedLines(exempted)]),
       ...fact('Unchecked', skippedChecks, 'warning'),
       ...questionFacts(checked),
     ],

@@ -9,8 +9,9 @@ import { pageOf } from '../../report/pictures/page.ts';
 import { summaryText } from '../../report/text.ts';
 import { tilesOfLog } from '../../report/tiles.ts';
 import { LogSeries } from '../../run/counters/log-series.ts';
-import { type CheckOptions, checkHistory, findMissingTime } from '../../run/logs/check.ts';
+import { type CheckOptions, checkHistory } from '../../run/logs/check.ts';
 import { Recording } from '../../run/logs/recording.ts';
+import { findTimeError } from '../../run/logs/time-errors.ts';
 import { parseClaims } from '../../scenario/claims.ts';
 import { defineCommand, jsonOption, type OptionValues, setOption } from '../options.ts';
 import { requireDistinctFiles } from '../pictures.ts';
@@ -38,7 +39,7 @@ Exit codes:
   0   passed
   1   failed
   2   wrong options, or a file that cannot be read
-  3   inconclusive: nothing was delivered, or the log does not show whether a message was lost
+  3   inconclusive: the log does not show whether a message was lost, invented or late
   70  a bug in tutti`,
   action: checkAndPrint,
 });
@@ -51,8 +52,9 @@ function checkFiles(files: readonly string[], options: CheckOptions, terminal: T
     recording.read(file, readLines(file));
     if (recording.errors.length > 0) throw new InputError(recording.errors);
   }
-  const missingTime = findMissingTime(recording, options);
-  if (missingTime !== undefined) throw new InputError([missingTime]);
+  recording.sortByTime();
+  const timeError = findTimeError(recording, options);
+  if (timeError !== undefined) throw new InputError([timeError]);
   terminal.progress('checking');
   const observer = new LogSeries(recording);
   return { recording, checked: checkHistory(recording, options, observer), series: observer.series() };

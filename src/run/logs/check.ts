@@ -15,12 +15,10 @@ import {
   type Violation,
 } from '../../contract/index.ts';
 import { type Finding, type Judgement, judgeLog } from '../../judge/index.ts';
-import { errorAt } from '../../scenario/errors.ts';
-import type { ScenarioError } from '../../scenario/index.ts';
-import { findLossBehindEcho, findRoomWithoutOthers, hasReachedOthers } from './echoes.ts';
+import { Doubts } from './doubts.ts';
+import { hasReachedOthers } from './echoes.ts';
 import { beforeLog, eventsOf } from './events.ts';
 import { type EvidenceLine, evidenceLine, findEvidence } from './evidence.ts';
-import { timeForms } from './line.ts';
 import { findNotChecked } from './not-checked.ts';
 import type { Recording } from './recording.ts';
 import { findRemedy } from './remedies.ts';
@@ -33,7 +31,7 @@ export interface CheckOptions {
   readonly healWithinMs?: number | undefined;
   /** The recording has every broadcast, join and fault. */
   readonly isComplete?: boolean | undefined;
-  /** The recording ends while messages are under way. A message that is missing at its end is then no violation. */
+  /** The recording begins and ends while messages are in flight. Those need not arrive. */
   readonly isUnfinished?: boolean | undefined;
 }
 
@@ -45,7 +43,7 @@ export interface LogEvidence {
   readonly remedy: string | null;
   /** The line that shows the violation; null for the end of the history. */
   readonly at: EvidenceLine | null;
-  /** All relevant lines, including `at`, in file order. */
+  /** All relevant lines, including `at`, in the order of events. */
   readonly lines: readonly EvidenceLine[];
 }
 
@@ -67,6 +65,8 @@ export interface CheckResult extends Judgement {
   readonly persistence: Persistence;
   /** Null unless a latency limit is stated. */
   readonly deadlineUs: number | null;
+  /** The time from the first event to the last. Null unless the log is one file with a time on each line. */
+  readonly spanUs: number | null;
 }
 
 /** Gets the data for a chart, with the times of the log. A log without times, or of several files, has no such data. */
@@ -81,37 +81,22 @@ const defaultLatencyMs = 5_000;
 /** The same default that `heal.within` has in scenarios that run programs. */
 const defaultHealWithinMs = 180_000;
 
-/**
- * Returns an error if a latency limit is set and a line has no time, because that could hide a late message. A log of
- * several files needs no times, because its latency is not checked.
- */
-export function findMissingTime(recording: Recording, options: CheckOptions): ScenarioError | undefined {
-  const { files, firstUntimedSeq } = recording;
-  const latencyMs = options.latencyMs ?? recording.options?.latencyMs;
-  if (latencyMs === undefined || files.length > 1 || firstUntimedSeq === undefined) return undefined;
-  const location = { ...recording.locationOf(firstUntimedSeq), column: 1 };
-  return errorAt(location, '"time" is missing, and a latency limit needs it on every line', timeForms);
-}
-
 export function checkHistory(recording: Recording, options: CheckOptions, observer?: LogObserver): CheckResult {
   const settings = settingsOf(recording, options);
-  const { guarantees, isComplete, coversStart, whyUnfinished } = settings;
-  const isFinished = whyUnfinished.length === 0;
-  const checker = checkerOf(recording, settings, { trustsOwnDeliveries: false, onLatency: observer?.onLatency });
-  const { violations, counts, hasDelivered, persistence, failedChecks } = checker.findings(isFinished);
+  const { guarantees, isComplete, isFinished } = settings;
+  const checker = checkerOf(recording, settings, observer?.onLatency);
+  const doubts = new Doubts(recording, checker, settings);
+  const checked = checker.findings(isFinished, [], (miss, exemption) => doubts.addMiss(miss, exemption));
+  const { violations, counts, hasDelivered, persistence, failedChecks } = checked;
   observer?.onFaults(checker.faults.periods());
   const findings = mergeViolations(violations()).map((violation) => withEvidence(recording, violation, isComplete));
-  const checkWithoutEchoes = () =>
-    checkerOf(recording, settings, { trustsOwnDeliveries: true }).findings(isFinished).violations();
-  const lossBehindEcho = findings.length > 0 ? undefined : findLossBehindEcho(checker, checkWithoutEchoes);
   // A client that gets nothing may have no line at all, so only a complete log shows that a sender was alone.
   const needsOthers = !isComplete && guarantees.to !== 'one';
-  const roomWithoutOthers = needsOthers ? findRoomWithoutOthers(checker) : undefined;
   const hasEvidence = hasDelivered && (!needsOthers || hasReachedOthers(checker));
   const withoutEvidence = hasDelivered || recording.countOf('delivered') > 0 ? 'echoes' : 'none';
   const deliveries = hasEvidence ? 'some' : withoutEvidence;
   return {
-    ...judgeLog({ findings, counts, deliveries, lossBehindEcho, roomWithoutOthers, isComplete, isFinished }),
+    ...judgeLog({ findings, doubts: doubts.close(checked), deliveries }),
     guarantees,
     nodes: recording.nodes.texts.length,
     messages: recording.messages.texts.filter((_, message) => !recording.isChange(message)).length,
@@ -121,14 +106,22 @@ export function checkHistory(recording: Recording, options: CheckOptions, observ
     failedChecks,
     persistence,
     deadlineUs: settings.checksLatency ? settings.latencyLimitUs : null,
+    spanUs: recording.spanUs ?? null,
     skippedChecks: [
       ...findNotChecked(recording, settings, { rooms: [...checker.rooms.values()], counts, findings }),
       ...(persistence === 'untestable' ? ['whether messages survive a crash: no `read` or delivery shows it'] : []),
-      ...whyUnfinished.map(
-        (why) => `whether the ${coversStart ? 'last' : 'first and last'} messages reach everyone: ${why}`,
-      ),
+      ...gapsOfEnds(settings, doubts.inFlight.size),
     ],
   };
+}
+
+function gapsOfEnds({ isUnfinished, whyUnfinished }: ReturnType<typeof settingsOf>, inFlight: number): string[] {
+  if (whyUnfinished.length === 0) return [];
+  const why = [
+    ...whyUnfinished,
+    ...(inFlight > 0 ? [`${inFlight} ${inFlight === 1 ? 'is' : 'are'} in flight`] : []),
+  ].join('; ');
+  return [`whether the ${isUnfinished ? 'first and last' : 'last'} messages reach everyone: ${why}`];
 }
 
 function settingsOf({ files, options: logged }: Recording, options: CheckOptions) {
@@ -136,8 +129,12 @@ function settingsOf({ files, options: logged }: Recording, options: CheckOptions
     latencyMs = logged?.latencyMs,
     healWithinMs = logged?.healWithinMs ?? defaultHealWithinMs,
     isComplete = logged?.complete ?? false,
-    isUnfinished = logged?.unfinished,
+    isUnfinished = logged?.unfinished ?? false,
   } = options;
+  const whyUnfinished = [
+    ...(isUnfinished ? ['the recording is unfinished'] : []),
+    ...files.flatMap(({ name, cutOffLine }) => (cutOffLine === undefined ? [] : `${name}:${cutOffLine} is cut off`)),
+  ];
   return {
     guarantees: completeGuarantees(mergeGuarantees(logged, options.guarantees)),
     isCrashStop: logged?.crashStop ?? false,
@@ -147,10 +144,9 @@ function settingsOf({ files, options: logged }: Recording, options: CheckOptions
     isComplete,
     // Whether the log reaches back to the first message. Files of an unfinished recording may begin at different times.
     coversStart: files.length === 1 || !isUnfinished,
-    whyUnfinished: [
-      ...(isUnfinished ? ['the recording is unfinished'] : []),
-      ...files.flatMap(({ name, cutOffLine }) => (cutOffLine === undefined ? [] : `${name}:${cutOffLine} is cut off`)),
-    ],
+    isUnfinished,
+    isFinished: whyUnfinished.length === 0,
+    whyUnfinished,
   };
 }
 
@@ -158,12 +154,12 @@ function settingsOf({ files, options: logged }: Recording, options: CheckOptions
 function checkerOf(
   recording: Recording,
   settings: ReturnType<typeof settingsOf>,
-  options: { readonly trustsOwnDeliveries: boolean; readonly onLatency?: LogObserver['onLatency'] | undefined },
+  onLatency: LogObserver['onLatency'] | undefined,
 ): MessageChecker {
   const isOneFile = recording.files.length === 1;
   const checker = new MessageChecker({
     ...settings,
-    ...options,
+    onLatency,
     timeOf: (seq) => (isOneFile ? recording.timeUsOf(seq) : undefined),
     listsAllFaults: settings.isComplete && isOneFile,
     happensBefore: isOneFile ? undefined : (seq, other) => seq === beforeLog || recording.isBefore(seq, other),
