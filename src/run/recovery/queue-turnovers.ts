@@ -14,20 +14,25 @@ import type { SimNode, Simulator } from '../../simulator/index.ts';
 const maxTurnovers = 5;
 
 /**
- * Each turnover of a queue that grows without end takes longer than the last, so the growth needs a bound too. It is a
- * number of events, because a factor would make the run of a large retry storm last for minutes.
+ * Each turnover of a queue that grows without end takes longer than the last, so that needs bounds of its own. Such a
+ * queue is fed by timers, as in a retry storm, or by packets that multiply.
  */
-const maxGrowth = 10_000;
+const maxTimers = 10_000;
+const maxGrowth = 20;
 
 export class QueueTurnovers {
+  readonly #simulator: Simulator;
+  readonly #firstTimerCount: number;
   readonly #nodes: readonly SimNode[];
   readonly #firstBacklog: number;
   /** The nodes that have yet to finish the current turnover, each with the `handledCount` that finishes it. */
   #targets: (readonly [SimNode, number])[] = [];
   #begunCount = 0;
 
-  constructor({ participants }: Pick<Simulator, 'participants'>) {
-    this.#nodes = participants.filter(({ pacer }) => pacer !== undefined);
+  constructor(simulator: Simulator) {
+    this.#simulator = simulator;
+    this.#firstTimerCount = simulator.firedTimerCount;
+    this.#nodes = simulator.participants.filter(({ pacer }) => pacer !== undefined);
     this.#firstBacklog = this.#backlog;
   }
 
@@ -38,7 +43,9 @@ export class QueueTurnovers {
       this.#begunCount++;
       this.#targets = this.#nodes.map((node) => [node, (node.pacer?.handledCount ?? 0) + (node.work?.length ?? 0)]);
     }
-    return this.#begunCount <= maxTurnovers && this.#backlog <= this.#firstBacklog + maxGrowth;
+    const isFedByTimers = this.#simulator.firedTimerCount - this.#firstTimerCount > maxTimers;
+    const isMultiplying = this.#backlog > maxGrowth * this.#firstBacklog;
+    return this.#begunCount <= maxTurnovers && !isFedByTimers && !isMultiplying;
   }
 
   get #backlog(): number {

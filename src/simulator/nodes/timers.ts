@@ -42,6 +42,7 @@ function doNothing(): void {}
 
 /** The timers of all nodes, by slot. */
 export class Timers {
+  firedCount = 0;
   /** The timers that have come due since `stop`. Undefined while timers fire. */
   #held: Timer[] | undefined;
   readonly #timers: (Timer | undefined)[] = [];
