@@ -162,7 +162,7 @@ export class Client<Connection, Cursor> {
 
   async #connect(session: Session): Promise<Connection> {
     const lost = (reason?: unknown) => {
-      markFailed(session.sends);
+      markFailed(session.sends, this.#channel.nowMs());
       this.#fail(session, 'the connection', reason);
       this.#unsubscribe(session, session.subscribedRooms);
     };
@@ -247,11 +247,11 @@ export class Client<Connection, Cursor> {
   #send(session: Session, connection: Connection, message: Outgoing): void {
     const { room, text } = message;
     const id = text.replace(/ .*/s, '');
-    const calledMs = performance.now();
+    const calledMs = this.#channel.nowMs();
     const send: Send = { message, calledMs, answer: this.#ask(session, connection, 'send', { room, id, text }) };
     // A failed send ends the session at once, even if earlier sends of the pipeline have no answer yet.
     send.answer.catch((error) => {
-      markFailed([send]);
+      markFailed([send], this.#channel.nowMs());
       if (this.#reconnects && !(error instanceof Rejected)) this.#fail(session, 'send', error);
     });
     session.sends.push(send);
@@ -339,7 +339,7 @@ export class Client<Connection, Cursor> {
     const { signal } = session.closing;
     const fail = (reason: unknown) => {
       if (session.removedRooms.has(room)) return;
-      markFailed(session.sends);
+      markFailed(session.sends, this.#channel.nowMs());
       this.#fail(session, 'receive', reason);
       this.#unsubscribe(session, [room]);
     };

@@ -51,8 +51,8 @@ export interface Send {
 }
 
 /** A closed connection is an answer too, even if the user's `send` goes on waiting until its timeout. */
-export function markFailed(sends: readonly Send[]): void {
-  for (const send of sends) send.failedMs ??= performance.now();
+export function markFailed(sends: readonly Send[], nowMs: number): void {
+  for (const send of sends) send.failedMs ??= nowMs;
 }
 
 export function isChange(entry: Outgoing | Change | undefined): entry is Change {

@@ -40,3 +40,11 @@ export function* awaitTriggers(nemesis: Nemesis, operations: OpenOperations, lim
     if (operations.isEmpty) return;
   }
 }
+
+/**
+ * A shrunk case heals right after its last fault. On changed code, the event of that fault may come a little later, and
+ * the heal must not take the fault away.
+ */
+export function* awaitRecordedFaults(nemesis: Nemesis): Steps {
+  if (nemesis.awaitsRecordedFault) yield pollIntervalUs;
+}

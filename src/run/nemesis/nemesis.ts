@@ -329,6 +329,13 @@ export class Nemesis {
     });
   }
 
+  /** Whether a recorded fault has yet to follow its event. */
+  get awaitsRecordedFault(): boolean {
+    return this.#rules.some(
+      ({ timing }, rule) => timing.kind === 'recorded' && 'after' in timing.when && this.#faultCounts[rule] === 0,
+    );
+  }
+
   get isFrozen(): boolean {
     return this.#state === 'frozen';
   }

@@ -30,6 +30,14 @@ it.each(readdirSync(join(fixtures, 'failures')))('%s replays to its finding, shr
   if (found !== undefined) expect(await json('replay', file, '--found')).toMatchObject(occurs);
 });
 
+it('a fault still happens if changed code moves its event just past the recorded heal', async () => {
+  const { json, edit } = project();
+  edit('client.mjs', (text) =>
+    text.replace("(await call({ method: 'POST'", "Date.now();\n(await call({ method: 'POST'"),
+  );
+  expect(await json('replay', 'failures/stuck-stuck-crashes.json')).toMatchObject({ answer: 'occurs' });
+});
+
 it('the regressions pass, and fail when their bugs are back', async () => {
   const { json, edit } = project();
   const replay = async () => (await json('replay', 'regressions', '--workers', '0')).files;
