@@ -1,14 +1,20 @@
-/** Stores the base's report in its checkout, so that the next change need not repeat the search. */
-import { join, resolve } from 'node:path';
+/**
+ * Stores the base's report in its checkout, so that the next change need not repeat the search. The inputs of that search
+ * include secrets, so the file has only a salted password hash of them.
+ */
+import { randomBytes, scryptSync } from 'node:crypto';
+import { basename, join, resolve } from 'node:path';
 import { z } from 'zod';
 import { FileError, unlessFileError } from '../../base/files/file-error.ts';
 import { markOutputPath } from '../../base/files/output-marker.ts';
 import { readFolder, readText } from '../../base/files/read.ts';
 import { writeAtomically } from '../../base/files/write.ts';
 import { toolVersion } from '../../base/installation/version.ts';
+import { versionsOf } from '../../scenario/programs.ts';
 import type { SharedOptions } from '../base-revision.ts';
 import { idsOf } from '../load/builds.ts';
-import { changedEntries, changedFiles, fingerprintOf, hashOfFile } from '../load/fingerprint.ts';
+import { envFileName } from '../load/credentials.ts';
+import { changedEntries, changedFiles, entryFilesOf, fingerprintOf, hashOfFile } from '../load/fingerprint.ts';
 import type { PreparedScenario } from '../load/prepare.ts';
 import type { BaseResults } from '../report.ts';
 import { baseSchema } from '../report-schema.ts';
@@ -16,26 +22,29 @@ import { baseSchema } from '../report-schema.ts';
 /** In the working directory of the base's process. The generated workflow names this folder too. */
 const cacheFolder = '.tutti-cache';
 
-const fileSchema = z.object({ key: z.string(), report: z.array(baseSchema) });
+const fileSchema = z.object({ salt: z.string(), key: z.string(), report: z.array(baseSchema) });
+
+/** The cost that OWASP recommends for passwords. One guess takes 128 MiB, and some tenths of a second. */
+const scryptCost = { N: 2 ** 17, r: 8, p: 1, maxmem: 2 ** 28 };
 
 export class ReportCache {
   readonly #scenarios: readonly PreparedScenario[];
   /** Searches with other options, such as other shards, have their own files. */
   readonly #file: string;
-  /** A hash of all inputs that are known before a run. The report lists the files that its runs have read. */
-  readonly #key: string;
+  /** All inputs that are known before a run. The report lists the other files that its runs have read. */
+  readonly #inputs: string;
 
   constructor(scenarios: readonly PreparedScenario[], options: SharedOptions) {
     this.#scenarios = scenarios;
     this.#file = join(cacheFolder, `${hashOf([options, scenarios.map(({ scenario }) => scenario.name)])}.json`);
-    this.#key = hashOf([toolVersion, scenarios.map(inputsOf)]);
+    this.#inputs = JSON.stringify([toolVersion, scenarios.map(inputsOf)]);
   }
 
   /** Returns undefined if the report is missing, damaged or stale. */
   read(): readonly BaseResults[] | undefined {
     try {
-      const { key, report } = fileSchema.parse(JSON.parse(readText(this.#file)));
-      return key === this.#key && this.#hasSameFiles(report)
+      const { salt, key, report } = fileSchema.parse(JSON.parse(readText(this.#file)));
+      return this.#hasSameFiles(report) && key === this.#keyOf(salt)
         ? report.map((each) => ({ ...each, isCached: true }))
         : undefined;
     } catch (error) {
@@ -44,12 +53,19 @@ export class ReportCache {
     }
   }
 
-  write(report: readonly BaseResults[]): void {
+  write(results: readonly BaseResults[]): void {
+    const salt = randomBytes(16).toString('hex');
+    // That hash is a fast one, and the scenario may have values from `.env`. The search computes it again.
+    const report = results.map((each) => ({ ...each, scenarioHash: null }));
     markOutputPath(this.#file, [resolve('.')]);
     unlessFileError(() => {
       writeAtomically(join(cacheFolder, '.gitignore'), ['*\n']);
-      writeAtomically(this.#file, [JSON.stringify({ key: this.#key, report })]);
+      writeAtomically(this.#file, [JSON.stringify({ salt, key: this.#keyOf(salt), report })]);
     });
+  }
+
+  #keyOf(salt: string): string {
+    return scryptSync(this.#inputs, salt, 16, scryptCost).toString('hex');
   }
 
   #hasSameFiles(report: readonly BaseResults[]): boolean {
@@ -68,7 +84,21 @@ function inputsOf(prepared: PreparedScenario): readonly unknown[] {
   // The search draws the values that the scenario does not state, so a stated default makes a difference.
   const ofScenario = [scenario, [...statedKeys].sort(), mutant];
   const ofCode = [fingerprint, idsOf(prepared.binaries()), chosen?.files?.map(hashOfFile)];
-  return [ofScenario, ofCode, code.projects?.map(namesBelow)];
+  const projects = (code.projects ?? []).map((root) => ({ root, names: namesBelow(root) }));
+  const paths = projects.flatMap(({ root, names }) => names.map((name) => join(root, name)));
+  return [ofScenario, ofCode, projects.map(({ names }) => names), secretsOf(prepared, paths)];
+}
+
+/** The report lists no secret file, even if a run has read it. So each one counts that a run could read. */
+function secretsOf(
+  { scenario, services, folder = '.' }: PreparedScenario,
+  inProjects: readonly string[],
+): readonly string[] {
+  const programs = (scenario.programs ?? []).flatMap(versionsOf);
+  const readable = [...inProjects, ...programs.flatMap((program) => entryFilesOf(program, folder))];
+  const envFiles = readable.filter((path) => envFileName.test(basename(path)));
+  const ofCompose = (services?.secretFiles ?? []).map((path) => resolve(folder, path));
+  return [...[...envFiles, ...ofCompose].map(hashOfFile), ...(services?.secretTexts() ?? [])];
 }
 
 const unlistedFolders = ['.git', 'node_modules', cacheFolder];

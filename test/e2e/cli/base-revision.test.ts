@@ -1,5 +1,5 @@
 /** The base's side of the gate: its search, its cache, its isolation from the change, and its trials. */
-import { appendFileSync, cpSync, existsSync, readdirSync, symlinkSync, writeFileSync } from 'node:fs';
+import { appendFileSync, cpSync, existsSync, readdirSync, readFileSync, symlinkSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
 import { prepareScenario } from '../../../src/api/inputs.ts';
@@ -109,6 +109,27 @@ describe('the cache', () => {
     writeFileSync(join(base, 'lib.cjs'), '// edited');
     expect(await isCached(base)).toBe(false);
   });
+
+  it.each(['.env', 'config/.env.local'])(
+    'is not used after an edit of %s, and stores no fast hash of it',
+    async (name) => {
+      const base = appWith({ [name]: 'PIN=4711', 'lib.cjs': `require('fs').readFileSync(__dirname + '/${name}');` });
+      const cache = join(base, '.tutti-cache');
+      const stored = () =>
+        readFileSync(join(cache, readdirSync(cache).find((each) => each.endsWith('.json'))!), 'utf8');
+      const edited = (text: string) => {
+        writeFileSync(join(base, name), text);
+        return isCached(base);
+      };
+      await search(base);
+      const first = stored();
+      expect([await edited('PIN=4711'), await edited('PIN=4712')]).toEqual([true, false]);
+      // Only the salt, and the key that is derived with it, depend on the secret.
+      const { salt, key: _key, ...rest } = JSON.parse(first);
+      const { salt: otherSalt, key: _, ...otherRest } = JSON.parse(stored());
+      expect([otherRest, otherSalt === salt, first.includes('PIN=')]).toEqual([rest, false, false]);
+    },
+  );
 
   it('is not used after a file has appeared, which a program may look for', async () => {
     const base = appWith({ 'flags/other': '' });
