@@ -49,6 +49,8 @@ export interface RunDetails extends Pick<RunResult, 'digest' | 'events' | 'virtu
   readonly operations: readonly TimedOperation[];
   /** For each step of `faultsOf(scenario)`: its name in decision ids, and how many faults it injected. */
   readonly faultRules: readonly { readonly label: string; readonly count: number }[];
+  /** The names of the steps that injected no fault, because their connection did not exist. */
+  readonly stepsWithoutConnection: readonly string[];
   readonly injectedFaults: readonly InjectedFault[];
   /** The case with the adversary's choices as recorded steps. Only for an attack that was judged and has a finding. */
   readonly attack: Case | undefined;
@@ -173,6 +175,7 @@ export function detailsOf(execution: Execution, { keepsTrace }: ExecutionOptions
     hasStableCopies: (checker.storedFirst?.checkedCount ?? 0) > 0,
     operations: execution.operations,
     faultRules: nemesis.labels.map((label, rule) => ({ label, count: itemAt(nemesis.faultCounts, rule) })),
+    stepsWithoutConnection: nemesis.stepsWithoutConnection,
     injectedFaults: nemesis.injectedFaults,
     attack: undefined,
     arrivedMessages: checker.messages.queries.arrivedMessages(),

@@ -16,7 +16,7 @@ import type { InjectionContext } from '../../scenario/faults/define.ts';
 import type { Extensions } from '../../scenario/faults/extensions.ts';
 import { type FaultAction, kindOf } from '../../scenario/faults/index.ts';
 import type { TriggerEvent } from '../../scenario/faults/match-event.ts';
-import { type FaultStep, faultsOf, isRepeated, originOf, withIds } from '../../scenario/index.ts';
+import { type FaultStep, faultsOf, isRepeated, nameOfStep, originOf, withIds } from '../../scenario/index.ts';
 import type { FaultRule, FaultTime, RecordedTiming, Scenario, Target } from '../../scenario/types.ts';
 import { type CrashPoint, packetOf } from '../../simulator/index.ts';
 import {
@@ -98,6 +98,8 @@ export class Nemesis {
   readonly #context: FaultContext;
   readonly #chaosEndUs: number;
   readonly #faultCounts: number[];
+  /** The rules that had a fault skipped, because its connection did not exist. */
+  readonly #rulesWithoutConnection = new Set<number>();
   readonly #triggers: Triggers;
   /** The recorded faults that wait for an event, by the name of that event. */
   readonly #waiting = new Map<string, { readonly rule: number; readonly nth: number; readonly delayUs: number }[]>();
@@ -151,6 +153,12 @@ export class Nemesis {
   /** The number of faults by rule. */
   get faultCounts(): readonly number[] {
     return this.#faultCounts;
+  }
+
+  /** The names of the steps that have injected no fault, because their connection did not exist. */
+  get stepsWithoutConnection(): readonly string[] {
+    const rules = [...this.#rulesWithoutConnection].filter((rule) => this.#faultCounts[rule] === 0);
+    return rules.map((rule) => nameOfStep(itemAt(this.#rules, rule)));
   }
 
   /** The names of the rules, as used in decision IDs. */
@@ -424,6 +432,7 @@ export class Nemesis {
     const refusalCountBefore = this.#context.refusalCount;
     const isInjected = this.#injectStep(faultRule, { nth, ...faultRule.id }, when, injection);
     if (this.#context.refusalCount > refusalCountBefore) this.rulesOutsideModel.add(rule);
+    if (!isInjected && kindOf(faultRule).needsConnection) this.#rulesWithoutConnection.add(rule);
     if (!isInjected) return;
     if ('after' in when) {
       const nodes = this.#simulator.participants.map(({ name, spec }) => ({ ...spec, name }));

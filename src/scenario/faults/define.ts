@@ -56,6 +56,8 @@ export interface FaultKind<Action extends { readonly verb: string }> extends Fau
   readonly verb: Action['verb'];
   /** The fault is a crash or a disk error, which a protocol's reliable node never has. */
   readonly isFailure?: true;
+  /** The fault hits one connection. Its `inject` returns false if there is none. */
+  readonly needsConnection?: true;
   /**
    * What the verb takes as its value in a scenario: a target (`crash: leader`) or a partition shape. Default: a target.
    */

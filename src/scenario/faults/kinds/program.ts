@@ -93,6 +93,7 @@ export const programFaults = [
     scenario: 'reset',
     keys: {},
     decisions: [...cutDecisions, 'connection'],
+    needsConnection: true,
     onlyFor: { system: 'programs', remedy: 'use partition' },
     inject({ verb, cut }, injection) {
       const { nodeControl, counters } = injection.context.simulator;
@@ -105,6 +106,8 @@ export const programFaults = [
       if (ids.length === 0) return false;
       const chosen =
         ids.find((id) => id === injection.connection) ?? ids[injection.draw.below('connection', ids.length)];
+      // A recorded fault may have chosen among more connections than the changed code has.
+      if (chosen === undefined) return false;
       counters.count(verb);
       for (const { node, peer, id } of ends) if (id === chosen) nodeControl.resetConnection(node, peer, id);
       return true;
