@@ -27,6 +27,8 @@ export interface Recording {
   readonly lacksFaults: boolean;
   /** The name of a fault that was injected in the recorded run, but not in this run. */
   readonly missedFault: string | undefined;
+  /** The fault rules whose connection no longer exists. They count neither as missed, nor for `lacksFaults`. */
+  readonly skippedFaults: readonly string[];
   /** Whether the message of the recorded finding has not reached all receivers, or no reader has looked for it. */
   readonly isMessageUntested: boolean;
   readonly recorded: Pick<Finding, 'key' | 'faults'>;
@@ -70,9 +72,10 @@ function mayHaltHideFinding(run: RunFacts, otherKeys: readonly FindingKey[], isE
 }
 
 function coverageGapsOf(run: RunFacts, recording: Recording): readonly OpenQuestion[] {
-  const { extent, lacksFaults, missedFault } = recording;
+  const { extent, lacksFaults, missedFault, skippedFaults } = recording;
   if (lacksFaults) return [unmet('none of the faults in the file happened', exploreAgain)];
-  const isRequired = ({ kind, ofPpm }: UnmetExpectation) => {
+  const isRequired = ({ kind, name, ofPpm }: UnmetExpectation) => {
+    if (kind === 'fault-rule' && skippedFaults.includes(name)) return false;
     const isGoalOfSearch = kind === 'sometimes' || kind === 'at-least';
     if (isGoalOfSearch || ofPpm !== allRunsPpm) return false;
     if (extent === 'shrunk') return ['deliveries', 'acknowledgement', 'persistence'].includes(kind);
@@ -153,14 +156,19 @@ interface FixFacts {
   readonly isInterrupted: boolean;
 }
 
-/** A fix passes if no run fails, and at least one variation has tested it. */
+/** A fix passes if no run fails, and at least one variation has tested it. So must one of its harder cases, if it has any. */
 export function judgeFix(facts: FixFacts): Judgement {
   const { recorded, replayed, variations, harder, isInterrupted } = facts;
   const judgement = merge(...conclusiveRuns([replayed, ...variations, ...harder]));
   if (occursIn(judgement, recorded)) return judgement;
   if (isInterrupted) return withQuestions(judgement, [interrupted]);
-  if (judgement.verdict !== 'passed' || variations.some(({ verdict }) => verdict === 'passed')) return judgement;
-  return withQuestions(judgement, [unmet('no variation was conclusive', exploreAgain)]);
+  if (judgement.verdict !== 'passed') return judgement;
+  const hasPassed = ({ verdict }: Judgement) => verdict === 'passed';
+  if (!variations.some(hasPassed))
+    return withQuestions(judgement, [unmet('no variation was conclusive', exploreAgain)]);
+  if (harder.length === 0 || harder.some(hasPassed)) return judgement;
+  const { remedy = exploreAgain } = harder[0]?.questions[0] ?? {};
+  return withQuestions(judgement, [unmet('no harder case was conclusive', remedy)]);
 }
 
 const interrupted: OpenQuestion = {

@@ -1,6 +1,6 @@
 /** Checkouts of a small protocol, and the results of `explore --base`. */
 import { resolve } from 'node:path';
-import type { Trial } from '../../src/judge/gate.ts';
+import type { LongerRuns, Trial } from '../../src/judge/gate.ts';
 import { tuttiIn } from './scenario-folder.ts';
 import { temporaryFolder } from './temporary-folder.ts';
 
@@ -33,6 +33,9 @@ export const syncs = {
   first: 'sync(done);',
   never: 'done();',
   after: (delayUs: number) => `done(); host.setTimer('sync-' + count, ${delayUs}, () => sync(() => {}));`,
+  /** At the next full second, plus `offsetUs`. */
+  eachSecond: (offsetUs: number) =>
+    `done(); host.setTimer('sync-' + count, 1e6 - ((host.monotonicUs() + 1e6 - ${offsetUs}) % 1e6), () => sync(() => {}));`,
   every: (messages: number) => `if (count % ${messages} === 0) sync(done); else done();`,
 };
 
@@ -73,6 +76,7 @@ interface Entry {
   readonly status: string;
   readonly file: string;
   readonly trial?: Trial;
+  readonly longerRuns?: LongerRuns;
 }
 
 export function entriesIn(json: string): readonly Entry[] {

@@ -41,7 +41,8 @@ export const keepCommand = defineCommand({
   example: 'tutti keep failures/FILE.json',
   details: `Replays the failure, and then runs eight variations: the same faults with other timing.
 Harder cases then move the fault to each step of a message's path and to its acknowledgement,
-and raise counts, lengths and sizes. A moved power loss takes all unsynced data.
+send messages back to back before it, and raise counts, lengths and sizes.
+A moved power loss takes all unsynced data. A fault whose connection no longer exists is skipped.
 If the adversary has found the bug, it also attacks again.
 If none fails, it saves the failure in regressions/ beside the scenario, where tutti explore picks it up.
 A pass is no proof: the verdict says how far the runs went.
@@ -82,6 +83,8 @@ interface KeepResult extends Pick<Judgement, 'verdict' | 'questions'> {
   /** `change` describes a harder case or a new attack. */
   readonly variations: readonly Pick<TriedVariation, 'change' | 'verdict'>[];
   readonly bounds: PassedBounds;
+  /** They name each fault that was skipped, because its connection no longer exists. */
+  readonly warnings: readonly string[];
   readonly failures: readonly object[];
 }
 
@@ -123,6 +126,7 @@ async function keepFailure(given: string, request: KeepRequest, terminal: Termin
     kept,
     variations: tried.map(({ change, verdict }) => ({ change, verdict })),
     bounds: boundsOf(tried),
+    warnings: [...new Set([replayed, ...tried].flatMap(({ result }) => result.warnings))],
     failures: shown.map((each) => findingJson(each.report, each.command)),
   };
 }

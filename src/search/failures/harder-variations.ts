@@ -1,13 +1,12 @@
 /**
  * An incomplete fix may only narrow the time window of a bug, or raise the threshold at which it occurs. Other seeds
  * rarely reveal that, so these variations change the failure's case. They move its faults to each step on a message's
- * path and to its acknowledgement, and raise its message counts, durations and message sizes. Every failure gets the
- * same ones.
+ * path and to its acknowledgement, send a burst before them, and raise its message counts, durations and message sizes.
+ * Every failure gets the same ones.
  */
 
 import { isDeepStrictEqual } from 'node:util';
-import { HopGraph, type MessagePath } from '../../explain/graph/hop-graph.ts';
-import { participantsOf, type RunDetails, traceOf } from '../../run/index.ts';
+import type { RunDetails } from '../../run/index.ts';
 import {
   type Case,
   type FaultStep,
@@ -16,21 +15,21 @@ import {
   nameOfStep,
   type ParsedScenario,
 } from '../../scenario/index.ts';
-import { isObservation } from '../../simulator/index.ts';
 import { ruleName } from '../../simulator/random/index.ts';
+import { crashVerbs } from '../plan/script.ts';
 import {
   afterAnswer,
   atEachStep,
   holdAtEachStep,
-  isSamePlace,
   type PlacedFault,
   placedFaultsOf,
   raceAtEachStep,
-  type TracedMessage,
   withoutFault,
 } from '../plan/transforms/at-each-step.ts';
+import { loadOf, withBurst } from '../plan/transforms/load.ts';
 import { maxBodyBytesOf, maxFactorOf, scale, scaleSizes, startOf } from '../plan/transforms/scale.ts';
 import { lastEventOf, type RecordedRun } from './failure.ts';
+import { TracedMessages } from './traced-messages.ts';
 
 export interface HarderCase {
   /** Describes the variation, such as `crash-server during the delivery of c1-4`. */
@@ -45,6 +44,8 @@ type Trace = (given: Case) => RunDetails;
 type Bounds = Pick<ParsedScenario, 'scenario' | 'statedKeys'>;
 
 const maxMovedFaults = 3;
+const burstCount = 12;
+const maxBurstSenders = 3;
 const minFactor = 2;
 const maxFactor = 10;
 
@@ -59,6 +60,7 @@ export function* harderCasesOf(found: RecordedRun, shrunk: Case, bounds: Bounds,
     yield { change: 'a hold at each step of the race', case: race };
   for (const fault of decidingFaultsOf(found, shrunk)) yield* withMovedFault(found, fault, trace);
   yield* withHigherCounts(found, bounds);
+  for (const fault of faultsAfterBurstOf(found, shrunk)) yield* afterBurst(found, fault, trace);
   yield* withLargerMessages(found.case, bounds);
 }
 
@@ -74,14 +76,54 @@ export function* withMovedFault(found: RecordedRun, fault: PlacedFault, trace: T
   }
   // With the same seed, the runs with and without the fault are identical up to the time of the fault.
   const rest = withoutFault(found.case, fault);
-  const messages = tracedMessagesOf(trace(rest), fault, found);
+  const traced = new TracedMessages(trace(rest));
+  const near = traced.near(fault, found);
+  const messages = near === undefined ? [] : traced.withNeighbour(near);
   const [aim] = messages;
   if (aim === undefined) return;
   for (const moved of atEachStep(rest, fault, aim))
     yield { change: `${name} during the delivery of ${aim.id}`, case: moved };
+  if (!crashVerbs.includes(fault.step.verb)) return;
   for (const message of messages)
     for (const moved of afterAnswer(rest, fault, message))
       yield { change: `${name} right after ${message.id}`, case: moved };
+}
+
+/**
+ * Sends messages back to back, and injects the fault right after an answer to one of them. A system may treat a burst
+ * differently, for example by skipping a sync that follows another one too closely.
+ */
+function* afterBurst(found: RecordedRun, fault: PlacedFault, trace: Trace): Iterable<HarderCase> {
+  const rest = withoutFault(found.case, fault);
+  const before = new TracedMessages(trace(rest));
+  const aim = before.near(fault, found);
+  if (aim === undefined) return;
+  const { place, sentUs } = before.traced(aim);
+  const senders = before.sendersBeside(aim).slice(0, maxBurstSenders);
+  const count = Math.ceil(burstCount / senders.length);
+  const steps = senders.map((sender) => loadOf(sender, sentUs, { count, everyUs: 0 }));
+  const burst = withBurst(rest, place, steps);
+  const answered = new TracedMessages(trace(burst)).acknowledgedBetween(
+    rest.lastMessageNumber,
+    burst.lastMessageNumber,
+  );
+  // At the middle answer, messages are still in flight. And the system may happen to protect one of the last two.
+  const middle = answered.slice(Math.floor(answered.length / 2)).slice(0, 1);
+  for (const message of new Set([...middle, ...answered.slice(-2)]))
+    for (const moved of afterAnswer(burst, fault, message))
+      yield { change: `${nameOfStep(fault.step)} after messages back to back`, case: moved };
+}
+
+/** If the case has only rules that repeat at random times, each injects one fault after a burst instead. */
+function faultsAfterBurstOf(found: RecordedRun, shrunk: Case): readonly PlacedFault[] {
+  const deciding = decidingFaultsOf(found, shrunk);
+  if (deciding.length > 0 || found.finding.faults.length === 0)
+    return deciding.filter(({ step }) => step.verb !== 'hold');
+  const repeating = placedFaultsOf(found.case).filter(
+    ({ step }) => step.timing.kind === 'every' && step.verb !== 'hold',
+  );
+  const needed = repeating.filter(({ step }) => faultsOf(shrunk).some(({ id }) => ruleName(id) === ruleName(step.id)));
+  return needed.slice(-maxMovedFaults);
 }
 
 /** Empty if the case has nothing to scale, or the bounds allow no growth. */
@@ -125,49 +167,4 @@ export function decidingFaultsOf(
   const neededNames = new Set(faultsOf(shrunk).flatMap(namesOf));
   const needed = injected.filter(({ step }) => neededNames.has(nameOfStep(step)));
   return (needed.length > 0 ? needed : injected).slice(-maxMovedFaults);
-}
-
-/** The message at which the fault aims, and then the next or the previous message of the same test. */
-function tracedMessagesOf(details: RunDetails, fault: PlacedFault, found: RecordedRun): readonly TracedMessage[] {
-  const { workloadStartUs = 0, phaseStarts } = details.times;
-  // Build the graph without masking secrets, because a mask could hide a message and so change the chosen faults.
-  const graph = HopGraph.of({ ...traceOf(details), secrets: undefined });
-  const workload = { place: undefined, startUs: workloadStartUs };
-  const ofFault = phaseStarts.find(({ place }) => isSamePlace(place, fault.place)) ?? workload;
-  // Probe messages are sent after all faults have ended.
-  const ordinary = [...graph.paths.values()].filter(({ isProbe, isEdit }) => !isProbe && !isEdit);
-  const aim = messageNear(ofFault.startUs + startOf(fault.step), found, ordinary, graph);
-  if (aim === undefined) return [];
-  const phaseOf = ({ sentIndex }: MessagePath) =>
-    phaseStarts.findLast(({ startUs }) => startUs <= graph.timeOf(sentIndex)) ?? workload;
-  const index = ordinary.indexOf(aim);
-  const neighbour = [ordinary[index + 1], ordinary[index - 1]].find(
-    (other) => other !== undefined && phaseOf(other).place?.test === phaseOf(aim).place?.test,
-  );
-  const nodes = participantsOf(details);
-  return (neighbour ? [aim, neighbour] : [aim]).map((path) => {
-    const { place, startUs } = phaseOf(path);
-    const sentUs = graph.timeOf(path.sentIndex) - startUs;
-    return { id: path.message.id, place, sentUs, nodes, ...eventsOf(path, graph) };
-  });
-}
-
-/** Returns the finding's message, or else the message sent closest to `atUs`. */
-function messageNear(atUs: number, { finding }: RecordedRun, paths: readonly MessagePath[], graph: HopGraph) {
-  const distanceOf = ({ sentIndex }: MessagePath) => Math.abs(graph.timeOf(sentIndex) - atUs);
-  const own = paths.find(({ message }) => message.id === finding.messageId);
-  return own ?? paths.toSorted((one, other) => distanceOf(one) - distanceOf(other))[0];
-}
-
-/** The `path` ends when the message is acknowledged and each receiver has delivered it once. */
-function eventsOf(
-  { message, sentIndex, deliveries: reports }: MessagePath,
-  graph: HopGraph,
-): Pick<TracedMessage, 'path' | 'untilAnswer'> {
-  const firstReports = new Map(reports.toReversed().map(({ node, index }) => [node, index]));
-  const deliveries = [...firstReports].flatMap(([node, index]) => (graph.isFreshClient(node) ? [] : index));
-  const answer = graph.entries.findIndex((entry) => isObservation(entry, 'outcome') && entry.detail[1] === message.id);
-  const endIndex = deliveries.reduce((last, index) => Math.max(last, index), Math.max(sentIndex, answer));
-  const path = graph.entries.slice(sentIndex, endIndex + 1);
-  return { path, untilAnswer: answer < sentIndex ? path : graph.entries.slice(sentIndex, answer + 1) };
 }

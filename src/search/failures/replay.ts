@@ -37,6 +37,7 @@ import {
   needsStartedSystem,
   recordedOptionsOf,
 } from './failure.ts';
+import { awaitsConnection, executeSkipping } from './skipped-faults.ts';
 import { asRecordedRun } from './variations.ts';
 
 /**
@@ -77,7 +78,11 @@ export function replayOptionsOf(
 ): RunOptions {
   const { cutOffEvent, finding } = failure;
   const isFirstStart = needsStartedSystem(failure) && !isUnchanged(failure, prepared);
-  const options = { ...recordedOptionsOf(failure, prepared), isFirstStart, onProgress };
+  const recorded = { ...recordedOptionsOf(failure, prepared), isFirstStart, onProgress };
+  const maySkip = awaitsConnection(failure.case) && !isUnchanged(failure, prepared);
+  const options = maySkip
+    ? { ...recorded, case: executeSkipping(prepared, failure.case, { isFirstStart, onProgress }).case }
+    : recorded;
   if (cutOffEvent === undefined) return options;
   const bounded = { ...options, cutOffEvent };
   if (isUnchanged(failure, prepared)) return bounded;

@@ -23,11 +23,13 @@ import {
   type RunResult,
   withRecordedExit,
 } from '../../run/index.ts';
-import { type Case, faultsOf, operationsOf } from '../../scenario/index.ts';
-import { type ExecutedRun, type ExtraRunOptions, executeCase } from '../load/execute.ts';
+import { type Case, faultsOf, nameOfStep, operationsOf } from '../../scenario/index.ts';
+import { ruleName } from '../../simulator/random/index.ts';
+import type { ExecutedRun, ExtraRunOptions } from '../load/execute.ts';
 import type { PreparedScenario } from '../load/prepare.ts';
 import { asFound, type ExplainedFailure, type Failure, failureOfRun, type RecordedRun } from './failure.ts';
 import { harderCasesOf, withHigherCounts } from './harder-variations.ts';
+import { executeSkipping, skipWarningOf } from './skipped-faults.ts';
 
 export const variationCount = 8;
 
@@ -44,18 +46,23 @@ export function asRecordedRun(
   const { case: given, finding, injectedRules = [], otherKeys = [] } = varied;
   const { result, details } = withRecordedExit(run, failure.finding);
   const injected = details.faultRules.filter(({ count }) => count > 0).map(({ label }) => label);
+  const skipped = faultsOf(details.scenario).filter((step) =>
+    details.stepsWithoutConnection.includes(nameOfStep(step)),
+  );
+  const skippedFaults = skipped.map(({ id }) => ruleName(id));
   const ofShrunk = hasMessages(given) ? 'shrunk' : 'shrunk to probes';
   const judgement = judgeRecordedRun(result, {
     extent: given.seed === undefined ? ofShrunk : 'whole',
-    lacksFaults: faultsOf(given).length > 0 && injected.length === 0,
-    missedFault: injectedRules.find((label) => !injected.includes(label)),
+    lacksFaults: faultsOf(given).length > skipped.length && injected.length === 0,
+    missedFault: injectedRules.find((label) => !injected.includes(label) && !skippedFaults.includes(label)),
+    skippedFaults,
     isMessageUntested: isMessageUntested(finding, { result, details }),
     recorded: failure.finding,
     test: finding.test,
     otherKeys,
     known: scenario.known,
   });
-  return { ...result, ...judgement };
+  return { ...result, ...judgement, warnings: [...result.warnings, ...new Set(skippedFaults.map(skipWarningOf))] };
 }
 
 function hasMessages(given: Case): boolean {
@@ -95,7 +102,7 @@ export function runVariation(
   extra: ExtraRunOptions = {},
 ): ExecutedRun {
   const found = asFound(failure);
-  const ran = executeCase(system, variationOf(found.case, nth), extra);
+  const ran = executeSkipping(system, variationOf(found.case, nth), extra);
   return { ...ran, result: asRecordedRun(ran, failure, system, found) };
 }
 
@@ -160,11 +167,11 @@ export function boundsOf(tried: readonly TriedVariation[]): PassedBounds {
 function* allRuns(failure: Failure, system: PreparedScenario): Iterable<readonly [ExecutedRun, change?: string]> {
   const found = asFound(failure);
   const run = (given: Case, varied: RecordedRun): ExecutedRun => {
-    const ran = executeCase(system, given);
+    const ran = executeSkipping(system, given);
     return { ...ran, result: asRecordedRun(ran, failure, system, varied) };
   };
   for (let nth = 1; nth <= variationCount; nth++) yield [runVariation(failure, system, nth)];
-  const trace = (given: Case) => executeCase(system, given, { keepsTrace: true }).details;
+  const trace = (given: Case) => executeSkipping(system, given, { keepsTrace: true }).details;
   for (const harder of harderCasesOf(found, failure.case, system, trace))
     yield [run(harder.case, found), harder.change];
 

@@ -12,6 +12,7 @@ import { type Entry, type EntryHead, entryOf, findingsToCount, findingsToRecord 
 import { type Description, describeFailures } from '../failures/describe.ts';
 import { type ExplainedFailure, failureOfRun, needsStartedSystem } from '../failures/failure.ts';
 import type { Regression } from '../failures/regressions.ts';
+import { executeSkipping } from '../failures/skipped-faults.ts';
 import { asRecordedRun, runVariation } from '../failures/variations.ts';
 import { type PlannedRun, type RunRequest, runIdOf } from '../job.ts';
 import { unlessAborted } from '../load/deadline.ts';
@@ -142,7 +143,7 @@ function runSeed(task: RunTask, prepared: PreparedScenario, hooks: TaskHooks): E
 /** Makes one run of a regression test: the recorded run if `nth` is 0, or else its nth variation. */
 function runRegression({ failureFile: { failure }, prepared }: Regression, nth: number, hooks: TaskHooks): ExecutedRun {
   if (nth > 0) return { ...runVariation(failure, prepared, nth, hooks), allowedExits: [] };
-  const ran = executeCase(prepared, failure.case, { ...hooks, isFirstStart: needsStartedSystem(failure) });
+  const ran = executeSkipping(prepared, failure.case, { ...hooks, isFirstStart: needsStartedSystem(failure) });
   return { ...ran, result: asRecordedRun(ran, failure, prepared), allowedExits: [] };
 }
 

@@ -160,6 +160,9 @@ describe('a server that has never synced', () => {
     syncs.after(100),
     syncs.every(2),
     syncs.every(3),
+    // Only a sync that follows another one within 20 ms is skipped.
+    `const isEarly = host.monotonicUs() - (disk.syncedUs ?? -1e6) < 20_000;
+    if (isEarly) done(); else { disk.syncedUs = host.monotonicUs(); sync(done); }`,
     // The message of the finding is the first one, so only its neighbour is at risk.
     'if (count === 1 || count === 6) sync(done); else done();',
   ])('fails with %s', async (sync) => {
@@ -170,7 +173,10 @@ describe('a server that has never synced', () => {
 
   it('passes if it syncs first, and the verdict says how far the runs went', async () => {
     const { code, out } = await keepWith(syncs.first);
-    expect([code, out]).toEqual([0, expect.stringMatching(/passes \d+ variations, with up to 6 messages\n$/)]);
+    expect([code, out]).toEqual([
+      0,
+      expect.stringMatching(/passes \d+ variations, with up to 3 times the messages\n$/),
+    ]);
     expect(out).not.toContain('fixed');
   });
 });

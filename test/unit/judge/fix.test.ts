@@ -10,6 +10,7 @@ const recording: Recording = {
   extent: 'whole',
   lacksFaults: false,
   missedFault: undefined,
+  skippedFaults: [],
   isMessageUntested: false,
   recorded: { key: { name: 'recorded' }, faults: [] },
   otherKeys: [],
@@ -93,6 +94,9 @@ describe('a fix', () => {
   it.each<[string, string, Partial<typeof facts>]>([
     ['passed', 'only one variation has its faults', { replayed: untested, variations: [untested, passed] }],
     ['inconclusive', 'no variation has its faults', { variations: [untested] }],
+    ['passed', 'only one harder case has its faults', { harder: [untested, passed] }],
+    ['inconclusive', 'no harder case has its faults', { harder: [untested, untested] }],
+    ['passed', 'the case has nothing to make harder', { harder: [] }],
     ['inconclusive', 'it is interrupted', { isInterrupted: true }],
     ['inconclusive', 'only the environment has changed', { replayed: withOnlyEnvironmentChanged(passed) }],
     ['failed', 'a variation has another finding', { variations: [passed, judged(losses('other'))] }],

@@ -18,7 +18,7 @@ import {
 } from '../../../scenario/index.ts';
 import { placeOfEvent, targetOf } from '../../../scenario/values/targets.ts';
 import type { TraceEntry } from '../../../simulator/index.ts';
-import { crashVerbs } from '../script.ts';
+import { atLeastNone } from '../drawn.ts';
 import { timingAfter } from '../script-steps.ts';
 import { messageStepsOf } from '../steps.ts';
 import { startOf } from './scale.ts';
@@ -72,6 +72,12 @@ export function withoutFault(given: Case, { step, place }: PlacedFault): Case {
   return { ...others, tests };
 }
 
+/** The script no longer waits for the fault, or for its effects. */
+export function withOptionalFault(given: Case, fault: PlacedFault): Case {
+  const optional = { ...fault.step, atLeast: atLeastNone };
+  return changeFaultsAt(withoutFault(given, fault), fault.place, (faults) => [...faults, optional]);
+}
+
 /** Returns one case for each step. `rest` is the case without the fault. */
 export function atEachStep(rest: Case, fault: PlacedFault, message: TracedMessage): readonly Case[] {
   const moved = isRepeated(fault.step.timing) ? atEachTime(fault.step, message) : afterEachStep(rest, fault, message);
@@ -104,12 +110,11 @@ export function raceAtEachStep(given: Case, test: string | null): readonly Case[
 }
 
 /**
- * Ends the process just after the sender has its answer. At the step that sends the answer, the fault may take the
- * answer with it, and then nothing was promised. Empty for a fault that ends no process.
+ * Injects the fault just after the sender has its answer. At the step that sends the answer, a crash may take the answer
+ * with it, and then nothing was promised.
  */
 export function afterAnswer(rest: Case, fault: PlacedFault, message: TracedMessage): readonly Case[] {
   const { step } = fault;
-  if (!crashVerbs.includes(step.verb)) return [];
   const { sentUs, untilAnswer, nodes } = message;
   const atUs = sentUs + lastOf(untilAnswer).atUs - itemAt(untilAnswer, 0).atUs + 1;
   if (isRecordedFault(step)) return [withStep(rest, atTime(step, atUs), message)];

@@ -1,0 +1,37 @@
+/**
+ * A fix may remove the connection that a recorded fault has hit, for example by closing a leaked one. A run on changed
+ * code skips such a fault, and names it.
+ */
+
+import { kindOf } from '../../scenario/faults/index.ts';
+import { type Case, nameOfStep } from '../../scenario/index.ts';
+import { type ExecutedRun, type ExtraRunOptions, executeCase } from '../load/execute.ts';
+import type { PreparedScenario } from '../load/prepare.ts';
+import { type PlacedFault, placedFaultsOf, withOptionalFault } from '../plan/transforms/at-each-step.ts';
+
+/**
+ * A script ends at a required fault that finds no connection. The case then runs again with that fault as an optional
+ * one, so that the rest of the script is tested. The result has the case of the last run.
+ *
+ * @throws SetupError
+ */
+export function executeSkipping(system: PreparedScenario, given: Case, extra: ExtraRunOptions = {}): ExecutedRun {
+  const ran = executeCase(system, given, extra);
+  const { stepsWithoutConnection } = ran.details;
+  const skipped = awaitedFaultsOf(given).filter(({ step }) => stepsWithoutConnection.includes(nameOfStep(step)));
+  return skipped.length === 0 ? ran : executeSkipping(system, skipped.reduce(withOptionalFault, given), extra);
+}
+
+/** Whether a script of the case would wait for a connection that no longer exists. */
+export function awaitsConnection(given: Case): boolean {
+  return awaitedFaultsOf(given).length > 0;
+}
+
+function awaitedFaultsOf(given: Case): readonly PlacedFault[] {
+  const isRequired = ({ step, place }: PlacedFault) => place !== undefined && step.atLeast?.count !== 0;
+  return placedFaultsOf(given).filter((fault) => isRequired(fault) && kindOf(fault.step).needsConnection);
+}
+
+export function skipWarningOf(fault: string): string {
+  return `fault "${fault}" was skipped, because its connection no longer exists`;
+}
