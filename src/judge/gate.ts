@@ -2,7 +2,8 @@
  * The gate for pull requests: the difference between the report of a change and the report of its base revision.
  *
  * 1. An entry is old if the base's report covers it.
- * 2. It is worse, even if it is known, if it affects far more messages than in the base.
+ * 2. It is worse, even if it is known, if it affects far more messages than in the base: in the search, or in each
+ *    round of longer runs.
  * 3. Both sides try any other entry, with the same variations. It is old if the base fails at least one of them, and at
  *    least a third as many as the change. Otherwise it is new.
  * 4. A known entry is never new. It is worse if the base's scenario knows it too, and the change fails at least half of
@@ -10,6 +11,7 @@
  */
 
 import { defined } from '../base/assert.ts';
+import { itemAt } from '../base/lists.ts';
 import type { FindingKey } from '../contract/finding-key.ts';
 import type { FaultSet, KnownFinding } from '../scenario/known.ts';
 import { covers, nameOfEntry } from './entry.ts';
@@ -67,8 +69,25 @@ export interface NoCount {
   readonly reason: string;
 }
 
+/** The result of running a longer case of an entry on both sides, in rounds of a few timings. */
+export type LongerRuns = { readonly outcome: 'measured'; readonly rounds: readonly Round[] } | NoCount;
+
+/** The affected messages in one round. `base` is null if the change has too few to be worse than any base. */
+export interface Round {
+  readonly change: number;
+  readonly base: number | null;
+}
+
+/** The messages that an entry affects in one longer run. */
+export interface RunDamage {
+  readonly messages: number;
+  /** Whether the run ended at a limit, or because the system stopped working. */
+  readonly isCutShort: boolean;
+}
+
 interface TriedEntry extends WaivableEntry {
   readonly trial?: Trial | undefined;
+  readonly longerRuns?: LongerRuns | undefined;
 }
 
 /** `failed` is the status of an entry without a waiver, if there is no base. */
@@ -86,12 +105,22 @@ export interface Damage {
 const worseFactor = 3;
 const worseMargin = 20;
 
-/** `damage` is set if the base's report covers the entry, or if the entry is worse. */
-export function judgeEntry(
-  entry: TriedEntry,
-  change: SearchedFindings,
-  base: SearchedFindings | null,
-): { readonly status: EntryStatus; readonly damage?: Damage; readonly trial?: undefined } {
+/**
+ * Both sides may have a race that affects many messages at once. By chance alone, the change is then far worse in up to
+ * a quarter of the rounds, but in five rounds in a row only once in a thousand times.
+ */
+const roundsToBeWorse = 5;
+
+interface Comparison {
+  readonly status: EntryStatus;
+  /** Set if the base's report covers the entry, or if the entry is worse. */
+  readonly damage?: Damage;
+  /** A shard knows only its part of the base's report, so it may have made runs that decide nothing. These hide them. */
+  readonly trial?: undefined;
+  readonly longerRuns?: undefined;
+}
+
+export function judgeEntry(entry: TriedEntry, change: SearchedFindings, base: SearchedFindings | null): Comparison {
   const { waiver } = entry;
   if (base === null || waiver === 'expected' || waiver === 'allowed') return { status: waiver ?? 'failed' };
   const entriesOfBase = base.findingCounts.filter((old) => covers(old, entry));
@@ -101,11 +130,53 @@ export function judgeEntry(
   };
   if (entriesOfBase.length === 0) {
     const status = waiver === 'known' ? statusOfKnown(entry) : statusOfUnwaived(entry);
-    return status === 'worse' ? { status, damage } : { status };
+    return { status, ...(status === 'worse' && { damage }), longerRuns: undefined };
   }
-  const isWorse = damage.change >= worseFactor * damage.base && damage.change >= damage.base + worseMargin;
-  // In a merged report, the base of another shard may cover an entry that has a trial. The trial then decides nothing.
-  return { status: isWorse ? 'worse' : (waiver ?? 'old'), damage, trial: undefined };
+  if (isFarMore(damage)) return { status: 'worse', damage, trial: undefined, longerRuns: undefined };
+  return { status: statusOfCovered(entry), damage, trial: undefined };
+}
+
+function isFarMore({ change, base }: Round): boolean {
+  return base !== null && change >= worseFactor * base && change >= base + worseMargin;
+}
+
+function statusOfCovered({ waiver, longerRuns }: TriedEntry): EntryStatus {
+  if (longerRuns?.outcome === 'unfinished') return 'undecided';
+  const rounds = longerRuns?.outcome === 'measured' ? longerRuns.rounds : [];
+  return rounds.length === roundsToBeWorse && rounds.every(isFarMore) ? 'worse' : (waiver ?? 'old');
+}
+
+/** A shard cannot know what the whole search will decide, so it makes the longer runs for each entry. */
+export function needsLongerRuns(
+  entry: WaivableEntry,
+  change: SearchedFindings,
+  base: SearchedFindings | null,
+  isShard: boolean,
+): boolean {
+  if (base === null || entry.waiver === 'expected' || entry.waiver === 'allowed') return false;
+  return isShard || (isCovered(entry, base) && judgeEntry(entry, change, base).status !== 'worse');
+}
+
+export function needsAnotherRound(rounds: readonly Round[]): boolean {
+  return rounds.length < roundsToBeWorse && rounds.every(isFarMore);
+}
+
+export function needsBaseRuns(ofChange: readonly RunDamage[]): boolean {
+  return messagesIn(ofChange) >= worseMargin;
+}
+
+/**
+ * Leaves out a timing in which only the base's run was cut short. Otherwise a change that merely keeps the system
+ * running would be blamed for the damage that the base never got to.
+ */
+export function roundOf(change: readonly RunDamage[], base?: readonly RunDamage[]): Round {
+  if (base === undefined) return { change: messagesIn(change), base: null };
+  const isComparable = (_: RunDamage, nth: number) => itemAt(change, nth).isCutShort || !itemAt(base, nth).isCutShort;
+  return { change: messagesIn(change.filter(isComparable)), base: messagesIn(base.filter(isComparable)) };
+}
+
+function messagesIn(runs: readonly RunDamage[]): number {
+  return runs.reduce((total, { messages }) => total + messages, 0);
 }
 
 function statusOfUnwaived({ trial }: TriedEntry): EntryStatus {
@@ -167,12 +238,14 @@ export function judgeEntries(entries: readonly EntryWithStatus[]): Judgement {
   return merge({ findings, questions: entries.filter(({ status }) => status === 'undecided').map(notCompared) });
 }
 
-function notCompared({ key, faults, waiver, trial }: TriedEntry): OpenQuestion {
-  const why = trial?.outcome === 'unfinished' ? `: ${trial.reason}` : '';
+function notCompared({ key, faults, waiver, trial, longerRuns }: TriedEntry): OpenQuestion {
+  const runs = trial ?? longerRuns;
+  const why = runs?.outcome === 'unfinished' ? `: ${runs.reason}` : '';
+  const mayAccept = waiver === null && longerRuns === undefined;
   return {
     kind: 'base',
     reason: `the comparison of "${nameOfEntry({ key, faults })}" with the base has not finished${why}`,
-    remedy: `raise --timeout, or fix ${waiver === 'known' ? '' : 'or accept '}the finding`,
+    remedy: `raise --timeout, or fix ${mayAccept ? 'or accept ' : ''}the finding`,
   };
 }
 

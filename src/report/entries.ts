@@ -1,9 +1,10 @@
 /** Describes the entries of a search: a block for each open one, and a fact for those that are waived. */
 
+import { lastOf } from '../base/lists.ts';
 import { shellQuoted } from '../base/shell.ts';
 import { isSameKey } from '../contract/finding-key.ts';
 import { describeFaults } from '../judge/entry.ts';
-import { failsSearch, type Trial } from '../judge/gate.ts';
+import { failsSearch, type LongerRuns, type Trial } from '../judge/gate.ts';
 import { type Finding, nameOfEntry } from '../judge/index.ts';
 import type { RunIdentity } from '../run/index.ts';
 import type { Extent } from '../search/entries.ts';
@@ -180,10 +181,21 @@ function screensLines(entry: JudgedEntry, options: EntryOptions): string[] {
 }
 
 /** Says how the entry compares with the base revision. Empty without a base. */
-function comparisonLines({ damage, trial }: JudgedEntry): string[] {
+function comparisonLines({ damage, trial, longerRuns }: JudgedEntry): string[] {
   const ofDamage =
     damage && `affects ${pluralize(damage.change, 'message')}, and ${formatCount(damage.base)} in the base`;
-  return [ofDamage ?? [], trial ? trialText(trial) : []].flat();
+  return [ofDamage ?? [], trial ? trialText(trial) : [], longerRuns ? longerRunsText(longerRuns) : []].flat();
+}
+
+function longerRunsText(longerRuns: LongerRuns): string {
+  if (longerRuns.outcome !== 'measured') {
+    const problem = longerRuns.outcome === 'cannot-run' ? 'do not fit the base' : 'have not finished';
+    return `the longer runs ${problem}: ${longerRuns.reason}`;
+  }
+  // The last round decides, because the first one that is not far worse ends the comparison.
+  const { change, base } = lastOf(longerRuns.rounds);
+  const ofBase = base === null ? '' : `, and ${formatCount(base)} in the base`;
+  return `in longer runs, it affects ${pluralize(change, 'message')}${ofBase}`;
 }
 
 function trialText(trial: Trial): string {

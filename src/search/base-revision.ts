@@ -2,6 +2,7 @@
 
 import type { NoCount } from '../judge/gate.ts';
 import type { Failure } from './failures/failure.ts';
+import type { RoundDamage } from './failures/longer-runs.ts';
 import type { FailureCount } from './failures/trial.ts';
 import type { JobOptions } from './jobs.ts';
 import type { Deadline } from './load/deadline.ts';
@@ -20,6 +21,8 @@ export interface Base {
    * @throws InputError like `search`.
    */
   tryFailure(scenario: number, failure: Failure, deadline: Deadline): Promise<FailureCount | NoCount>;
+  /** Makes one round of the failure's longer runs in the base. @throws InputError like `search`. */
+  measureDamage(scenario: number, failure: Failure, round: number, deadline: Deadline): Promise<RoundDamage | NoCount>;
   /** Ends all processes of the base. */
   close(): Promise<void>;
 }

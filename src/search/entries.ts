@@ -6,7 +6,7 @@
 import { assert } from '../base/assert.ts';
 import { groupBy } from '../base/lists.ts';
 import { idOfKey } from '../contract/finding-key.ts';
-import type { FindingCount, Trial, WaivableEntry } from '../judge/gate.ts';
+import type { FindingCount, LongerRuns, Trial, WaivableEntry } from '../judge/gate.ts';
 import { covers, type Finding, findingsWithEntry } from '../judge/index.ts';
 import type { FailureReport, FinishedRun } from '../run/index.ts';
 import type { Failure } from './failures/failure.ts';
@@ -21,6 +21,8 @@ export interface Entry extends WaivableEntry {
   report: FailureReport;
   /** Set once the gate has tried the failure. */
   trial?: Trial | undefined;
+  /** Set once the gate has compared the failure in longer runs. */
+  longerRuns?: LongerRuns | undefined;
 }
 
 /** The part of an entry that decides whether another finding needs one. */

@@ -2,8 +2,8 @@
  * The driver of `tutti run`, `tutti explore` and `explore()`: runs scenarios with many seeds on all workers.
  *
  * A base revision makes its search first, and then the regression tests run. Then every scenario runs its first job,
- * then its second, and so on. Afterwards, both sides try the entries that the base's report does not cover. The
- * remaining entries are shrunk. Last, one run of each entry describes it, and checks that it is deterministic. With a
+ * then its second, and so on. Afterwards, both sides try the entries, to tell old ones from new and worse ones.
+ * The new entries are shrunk. Last, one run of each entry describes it, and checks that it is deterministic. With a
  * fixed number of jobs, the report does not depend on the number of workers.
  */
 

@@ -44,6 +44,8 @@ const failureReportSchema = z.object({
   guarantees: guaranteesSchema,
 });
 
+const noCountSchema = z.object({ outcome: z.enum(['cannot-run', 'unfinished']), reason: z.string() });
+
 const trialSchema = z.union([
   z.object({
     outcome: z.literal('counted'),
@@ -51,7 +53,17 @@ const trialSchema = z.union([
     base: countSchema.describe('the number of variations that fail on the base'),
     change: countSchema.nullable().describe("the same for the change; null if the base's number has decided"),
   }),
-  z.object({ outcome: z.enum(['cannot-run', 'unfinished']), reason: z.string() }),
+  noCountSchema,
+]);
+
+const roundSchema = z.object({
+  change: countSchema.describe('the affected messages, summed over a few timings'),
+  base: countSchema.nullable().describe("the same for the base; null if the change's number has decided"),
+});
+
+const longerRunsSchema = z.union([
+  z.object({ outcome: z.literal('measured'), rounds: z.array(roundSchema).min(1) }),
+  noCountSchema,
 ]);
 
 export const entrySchema = idSchema.extend({
@@ -59,6 +71,7 @@ export const entrySchema = idSchema.extend({
   failure: failureSchema,
   report: failureReportSchema,
   trial: trialSchema.optional().describe("with --base: the runs of an entry that the base's search lacks"),
+  longerRuns: longerRunsSchema.optional().describe("with --base: the runs of an entry that the base's search has too"),
 });
 
 const findingCountsSchema = z.array(

@@ -35,14 +35,24 @@ const enoughFailedAttacks = 10;
 /** The second side gets the number of `attacks` that the first side has made, so both try the same variations. */
 export function countFailures(failure: Failure, side: Side, attacks?: number): FailureCount | NoCount {
   const found = asFound(failure);
+  const hasFinding = ({ result }: ExecutedRun) => occursIn(result, found.finding);
+  return measureOn(side, (run) => countOf(found, run, attacks), hasFinding);
+}
+
+/** Returns the result of `measure`, or why it has none. `isEnough` accepts a run although it was cut off. */
+export function measureOn<Result>(
+  side: Side,
+  measure: (run: Side['run']) => Result,
+  isEnough: (ran: ExecutedRun) => boolean = () => false,
+): Result | NoCount {
   const run: Side['run'] = (given, keepsTrace) => {
     const ran = side.run(given, keepsTrace);
-    if (ran.details.cutOffEvent !== undefined && !occursIn(ran.result, found.finding)) throw new RunCutOff();
+    if (ran.details.cutOffEvent !== undefined && !isEnough(ran)) throw new RunCutOff();
     return ran;
   };
   try {
-    const count = unlessAborted(() => countOf(found, run, attacks));
-    if (count !== undefined) return count;
+    const result = unlessAborted(() => measure(run));
+    if (result !== undefined) return result;
   } catch (error) {
     if (error instanceof SetupError) return { outcome: 'cannot-run', reason: error.message };
     if (!(error instanceof RunCutOff)) throw error;
@@ -50,7 +60,7 @@ export function countFailures(failure: Failure, side: Side, attacks?: number): F
   return { outcome: 'unfinished', reason: side.whyCutOff() ?? 'an interrupt or a full heap has ended a run' };
 }
 
-/** A run has ended early without the finding, so any count would depend on the real machine. */
+/** A run has ended early, so any count would depend on the real machine. */
 class RunCutOff extends Error {}
 
 function countOf(found: Failure, run: Side['run'], attacks: number | undefined): FailureCount {
@@ -92,7 +102,7 @@ function attacksOf({ attack }: Failure, run: Side['run'], runs: number | undefin
 }
 
 /** Shortens a shared run to the failed test and the first one, which connects the clients. */
-function withoutOtherTests(found: RecordedRun): RecordedRun {
+export function withoutOtherTests(found: RecordedRun): RecordedRun {
   const tests = found.case.tests.filter(({ name }, index) => index === 0 || name === found.finding.test);
   if (found.finding.test === null || tests.length === found.case.tests.length) return found;
   // The id of a message counts the tests before it.

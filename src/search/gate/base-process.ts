@@ -3,17 +3,19 @@
 import { FileError } from '../../base/files/file-error.ts';
 import type { NoCount } from '../../judge/gate.ts';
 import { InputError, type ScenarioError } from '../../scenario/errors.ts';
+import type { RoundDamage } from '../failures/longer-runs.ts';
 import type { FailureCount } from '../failures/trial.ts';
 import { ignoreSandboxRejections } from '../load/rejections.ts';
 import type { BaseResults } from '../report.ts';
 import { type SearchRequest, searchBase } from './search.ts';
-import { type TrialRequest, tryOnBase } from './trial.ts';
+import { type LongerRunsRequest, measureOnBase, type TrialRequest, tryOnBase } from './trial.ts';
 
-export type Request = SearchRequest | TrialRequest;
+export type Request = SearchRequest | TrialRequest | LongerRunsRequest;
 
 export type Reply =
   | { readonly kind: 'searched'; readonly search: readonly BaseResults[] }
   | { readonly kind: 'tried'; readonly count: FailureCount | NoCount }
+  | { readonly kind: 'measured'; readonly damage: RoundDamage | NoCount }
   | { readonly kind: 'invalid'; readonly errors: readonly ScenarioError[] }
   | { readonly kind: 'bug'; readonly error: unknown };
 
@@ -39,6 +41,7 @@ function send(message: Message): void {
 async function answer(request: Request): Promise<Reply> {
   try {
     if (request.kind === 'trial') return { kind: 'tried', count: tryOnBase(request, exitIfOrphaned) };
+    if (request.kind === 'longer-runs') return { kind: 'measured', damage: measureOnBase(request, exitIfOrphaned) };
     return { kind: 'searched', search: await searchBase(request, () => send('ran')) };
   } catch (thrown) {
     const error = thrown instanceof FileError ? InputError.of(thrown.path, thrown.description) : thrown;

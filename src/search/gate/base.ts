@@ -14,6 +14,7 @@ import type { NoCount } from '../../judge/gate.ts';
 import { InputError } from '../../scenario/errors.ts';
 import type { Base, BaseSearchOptions } from '../base-revision.ts';
 import type { Failure } from '../failures/failure.ts';
+import type { RoundDamage } from '../failures/longer-runs.ts';
 import type { FailureCount } from '../failures/trial.ts';
 import type { Deadline } from '../load/deadline.ts';
 import type { PreparedScenario } from '../load/prepare.ts';
@@ -63,6 +64,13 @@ const notSearched: BaseResults = {
 
 const withoutScenario: BaseResults = { ...notSearched, hasScenario: false };
 
+const lacksScenario: NoCount = { outcome: 'cannot-run', reason: 'the base lacks this scenario' };
+
+function unfinished(answer: Answer): NoCount {
+  const reason = answer.kind === 'died' ? answer.why : 'an interrupt or a time limit has ended the runs of the base';
+  return { outcome: 'unfinished', reason };
+}
+
 class BaseCheckout implements Base {
   readonly #folder: string;
   readonly #pairs: readonly (ScenarioPair | undefined)[];
@@ -99,11 +107,21 @@ class BaseCheckout implements Base {
 
   async tryFailure(scenario: number, failure: Failure, deadline: Deadline): Promise<FailureCount | NoCount> {
     const pair = this.#pairs[scenario];
-    if (pair === undefined) return { outcome: 'cannot-run', reason: 'the base lacks this scenario' };
+    if (pair === undefined) return lacksScenario;
     const answer = await this.#ask({ kind: 'trial', pair, failure, timeoutMs: this.#timeoutMs }, deadline);
-    if (answer.kind === 'tried') return answer.count;
-    const reason = answer.kind === 'died' ? answer.why : 'an interrupt or a time limit has ended the runs of the base';
-    return { outcome: 'unfinished', reason };
+    return answer.kind === 'tried' ? answer.count : unfinished(answer);
+  }
+
+  async measureDamage(
+    scenario: number,
+    failure: Failure,
+    round: number,
+    deadline: Deadline,
+  ): Promise<RoundDamage | NoCount> {
+    const pair = this.#pairs[scenario];
+    if (pair === undefined) return lacksScenario;
+    const answer = await this.#ask({ kind: 'longer-runs', pair, failure, round, timeoutMs: this.#timeoutMs }, deadline);
+    return answer.kind === 'measured' ? answer.damage : unfinished(answer);
   }
 
   async close(): Promise<void> {

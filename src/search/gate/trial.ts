@@ -2,6 +2,7 @@
 
 import type { NoCount } from '../../judge/gate.ts';
 import type { Failure } from '../failures/failure.ts';
+import { longerTimeoutMs, measureDamage, type RoundDamage } from '../failures/longer-runs.ts';
 import { countFailures, type FailureCount, type Side } from '../failures/trial.ts';
 import { Deadline } from '../load/deadline.ts';
 import { testedCodeOf } from '../tested-code.ts';
@@ -11,14 +12,36 @@ import { caseOnBase } from './case.ts';
 import { checkIsolation } from './checkouts.ts';
 import { loadBase, pathsOfCode, type ScenarioPair } from './load.ts';
 
-export interface TrialRequest {
-  readonly kind: 'trial';
+interface FailureRequest {
   readonly pair: ScenarioPair;
   readonly failure: Failure;
   readonly timeoutMs: number | undefined;
 }
 
-export function tryOnBase({ pair, failure, timeoutMs }: TrialRequest, onProgress: () => void): FailureCount | NoCount {
+export interface TrialRequest extends FailureRequest {
+  readonly kind: 'trial';
+}
+
+export interface LongerRunsRequest extends FailureRequest {
+  readonly kind: 'longer-runs';
+  readonly round: number;
+}
+
+export function tryOnBase(request: TrialRequest, onProgress: () => void): FailureCount | NoCount {
+  return onBase(request, onProgress, (side) => countFailures(request.failure, side));
+}
+
+export function measureOnBase(request: LongerRunsRequest, onProgress: () => void): RoundDamage | NoCount {
+  const { pair, failure, round } = request;
+  const timeoutMs = longerTimeoutMs(request.timeoutMs);
+  return onBase({ pair, failure, timeoutMs }, onProgress, (side) => measureDamage(failure, side, round));
+}
+
+function onBase<Result>(
+  { pair, timeoutMs }: FailureRequest,
+  onProgress: () => void,
+  measure: (side: Side) => Result,
+): Result {
   const base = loadBase(pair).prepared;
   const side = sideOf(base, new TimeLimit({ deadline: new Deadline(), timeoutMs }, onProgress));
   const filesRead = new Set<string>();
@@ -27,7 +50,7 @@ export function tryOnBase({ pair, failure, timeoutMs }: TrialRequest, onProgress
     for (const path of ran.details.filesRead) filesRead.add(path);
     return ran;
   };
-  const count = countFailures(failure, { ...side, run });
+  const result = measure({ ...side, run });
   checkIsolation(pathsOfCode(testedCodeOf(base, filesRead), base), pair.checkouts);
-  return count;
+  return result;
 }

@@ -11,6 +11,7 @@ import type { InvalidScenario, ScenarioError } from '../../scenario/index.ts';
 import { OutOfResources } from '../../simulator/index.ts';
 import type { Failure } from '../failures/failure.ts';
 import { misfitErrorIn } from '../failures/file.ts';
+import { measureDamage, type RoundDamage } from '../failures/longer-runs.ts';
 import { type FileToRecheck, type Recheck, type RecheckChoices, recheck } from '../failures/recheck.ts';
 import { loadRegression, type Regression } from '../failures/regressions.ts';
 import type { ShrinkResult } from '../failures/shrink/index.ts';
@@ -58,6 +59,13 @@ interface TrialTask extends TimeLimits {
   readonly attacks: number;
 }
 
+interface LongerRunsTask extends TimeLimits {
+  readonly kind: 'longer-runs';
+  readonly suite: number;
+  readonly failure: Failure;
+  readonly round: number;
+}
+
 interface RecheckTask {
   readonly kind: 'recheck';
   readonly file: FileToRecheck;
@@ -66,12 +74,13 @@ interface RecheckTask {
 }
 
 /** `suite` is an index into the list of sources. */
-export type Task = SeedTask | ShrinkTask | TrialTask | RecheckTask;
+export type Task = SeedTask | ShrinkTask | TrialTask | LongerRunsTask | RecheckTask;
 
 export type TaskResult =
   | SeedReply
   | { readonly kind: 'rechecked'; readonly recheck: Recheck }
   | { readonly kind: 'tried'; readonly count: FailureCount | NoCount }
+  | { readonly kind: 'measured'; readonly damage: RoundDamage | NoCount }
   /** Undefined if the run did not fail again. */
   | { readonly kind: 'shrunk'; readonly shrunk: ShrinkResult | undefined };
 
@@ -136,15 +145,17 @@ function runRecheck({ file, choices }: RecheckTask, report: (status: TaskStatus)
 }
 
 function runTask(
-  task: SeedTask | ShrinkTask | TrialTask,
+  task: SeedTask | ShrinkTask | TrialTask | LongerRunsTask,
   suite: LoadedSuite,
   report: (status: TaskStatus) => void,
   wrapTask: TaskWrapper = (_, perform) => perform({ onProgress: () => report({ kind: 'alive' }) }),
 ): TaskResult {
   if (task.kind === 'shrink') return shrink(task, suite, report);
-  if (task.kind === 'trial') {
+  if (task.kind === 'trial' || task.kind === 'longer-runs') {
     const side = sideOf(suite.prepared, new TimeLimit(task, () => report({ kind: 'alive' })));
-    return { kind: 'tried', count: countFailures(task.failure, side, task.attacks) };
+    return task.kind === 'trial'
+      ? { kind: 'tried', count: countFailures(task.failure, side, task.attacks) }
+      : { kind: 'measured', damage: measureDamage(task.failure, side, task.round) };
   }
   const onMilestoneText = (text: string) => report({ kind: 'milestone', text });
   const onFound = (reply: RanReply) => report({ kind: 'found', reply });

@@ -30,15 +30,15 @@ it('fails a new entry until it is accepted', async () => {
 });
 
 it('fails an entry that affects 20 more messages, even if it is known', async () => {
-  const keys = { workload: { senders: ['c1'], broadcasts: 11 } };
+  const keys = { workload: { senders: ['c1'], broadcasts: 6 } };
   const base = checkout({ keys, receive: `${deliver} if (message.id === 'c1-1') ${deliver}` });
-  const change = checkout({ keys, receive: `${deliver} if (/^c1-\\d+$/.test(message.id)) ${deliver}` });
+  const change = checkout({ keys, receive: `${deliver} if (/^c1-[1-6]$/.test(message.id)) ${deliver}` });
   expect(await gate(change, base)).toMatchObject({ code: 0, entries: [{ status: 'old' }] });
   const worse = { code: 1, entries: [{ status: 'worse' }] };
-  const result = await gate(change, base, ['--seeds', '2']);
+  const result = await gate(change, base, ['--seeds', '4']);
   expect(result).toMatchObject(worse);
   await accept(change, result.entries[0]!.file);
-  expect(await gate(change, base, ['--seeds', '2'])).toMatchObject(worse);
+  expect(await gate(change, base, ['--seeds', '4'])).toMatchObject(worse);
 });
 
 it('fails a removed sync, although a moved power loss makes the base fail too', async () => {

@@ -4,7 +4,12 @@ import {
   isUncovered,
   judgeEntries,
   judgeEntry,
+  type LongerRuns,
+  needsAnotherRound,
+  needsLongerRuns,
   needsTrial,
+  type Round,
+  roundOf,
   type SearchedFindings,
   type Trial,
   type WaivableEntry,
@@ -79,6 +84,41 @@ describe('an entry is worse if it affects three times as many messages, and at l
     const damage = { change: messages, base: messages };
     expect(judgeEntry(lost, whole, part).damage).toEqual(damage);
     expect(judgeEntry(lost, part, whole).damage).toEqual(damage);
+  });
+});
+
+describe('a covered entry is worse if each of five rounds of longer runs is far worse', () => {
+  const far = { change: 60, base: 20 };
+  const four = [far, far, far, far];
+  const measured = (rounds: readonly Round[]): LongerRuns => ({ outcome: 'measured', rounds });
+
+  it.each<[LongerRuns, string]>([
+    [measured([...four, far]), 'worse'],
+    [measured([...four, { change: 59, base: 20 }]), 'old'],
+    [measured([{ change: 19, base: null }]), 'old'],
+    [{ outcome: 'cannot-run', reason: '' }, 'old'],
+    [{ outcome: 'unfinished', reason: '' }, 'undecided'],
+  ])('%j makes it %s, even if it is known', (longerRuns, status) => {
+    const statusOf = (entry: WaivableEntry) => judgeEntry({ ...entry, longerRuns }, losing(1), losing(1)).status;
+    expect([statusOf(lost), statusOf(known)]).toEqual([status, status === 'old' ? 'known' : status]);
+  });
+
+  it('so the first other round ends the comparison', () => {
+    const rounds = [[], four, [...four, far], [{ change: 19, base: 0 }]];
+    expect(rounds.map(needsAnotherRound)).toEqual([true, true, false, false]);
+  });
+
+  it('which an entry gets unless the whole search has decided', () => {
+    const needs = (base: SearchedFindings, isShard: boolean) => needsLongerRuns(lost, losing(99), base, isShard);
+    const bases = [losing(99), losing(1), sideWith()];
+    expect(bases.map((base) => needs(base, false))).toEqual([true, false, false]);
+    expect(bases.map((base) => needs(base, true))).toEqual([true, true, true]);
+  });
+
+  it('without the timings in which only the base has stopped early', () => {
+    const run = (messages: number, isCutShort = false) => ({ messages, isCutShort });
+    const round = roundOf([run(100), run(10, true), run(1)], [run(200, true), run(20, true), run(2)]);
+    expect(round).toEqual({ change: 11, base: 22 });
   });
 });
 
