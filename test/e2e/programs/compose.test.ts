@@ -2,7 +2,8 @@
 import { spawnSync } from 'node:child_process';
 import { appendFileSync, chmodSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { expect, it } from 'vitest';
+import { expect, it, onTestFinished } from 'vitest';
+import { ReportCache } from '../../../src/search/gate/cache.ts';
 import { prepare } from '../../../src/search/load/prepare.ts';
 import { describeLinux } from '../../fidelity/linux/compare.ts';
 import { tutti } from '../../support/command.ts';
@@ -104,6 +105,35 @@ function project() {
 const hasPlugin = spawnSync('docker', ['compose', 'version']).status === 0;
 
 describeLinux('a compose file', [...imageTools, ...(hasPlugin ? [] : ['docker-compose'])], () => {
+  it("has secrets whose edit makes the gate's cache stale", () => {
+    const { folder } = project();
+    const openCache = () => {
+      const prepared = prepare({ file: join(folder, 'tutti.yaml'), text: scenario });
+      if ('errors' in prepared) throw new Error(prepared.errors[0]?.message);
+      return new ReportCache([prepared], { seeds: 1 });
+    };
+    const code = { fingerprint: '', binaries: {}, files: {}, folders: {} };
+    const counts = { findingCounts: [], finishedTests: [], nextSeed: 2, unfinishedSeeds: [], runs: 1 };
+    const report = {
+      ...counts,
+      code,
+      known: [],
+      weakerClaims: [],
+      isCached: false,
+      hasScenario: true,
+      scenarioHash: '',
+    };
+    const before = process.cwd();
+    process.chdir(folder);
+    onTestFinished(() => process.chdir(before));
+    for (const name of ['key.txt', 'db.env']) {
+      openCache().write([report]);
+      expect(openCache().read()).toBeDefined();
+      appendFileSync(join(folder, '..', name), '5');
+      expect(openCache().read(), name).toBeUndefined();
+    }
+  });
+
   it('runs, and its failure shrinks and replays without a secret in its file', async () => {
     const { folder, run } = project();
     const first = await run('run', 'tutti.yaml');
