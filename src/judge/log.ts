@@ -12,7 +12,7 @@ interface Advice {
 
 const logOutcomes = 'log `acknowledged` or `rejected` when the sender gets the answer';
 const logFaults = 'log each `fault` and `joined`, and use --complete';
-const useOneFile = 'join the files into one, with a `time` on each line';
+const useOneFile = 'join the files into one, with a `time` on each line, from clocks that agree';
 
 /** The causes of doubt that only a log has, and the exemptions that need other advice in a log than in a run. */
 const advice = {

@@ -212,8 +212,9 @@ const chances = { lossPpm: 0, duplicatePpm: 0, reorderPpm: 0, stragglePpm: 0, co
 const link = { latency: 'zone', ...chances, bandwidth: undefined };
 
 /** The result of the message checker, with the `causesOf` its violations. */
-export function withCauses({ violations, ...rest }: MessageFindings) {
-  return { ...rest, findings: causesOf(mergeViolations(violations())) };
+export function withCauses({ violations, exemptedIdsOf, ...rest }: MessageFindings) {
+  const exemptedIds = rest.counts.exempted.map((each) => [...exemptedIdsOf(each)]);
+  return { ...rest, exemptedIds, findings: causesOf(mergeViolations(violations())) };
 }
 
 /** The property and check of the finding that a report shows, such as `persisted/acknowledged-lost`. */

@@ -29,7 +29,6 @@ export class LogEnds {
   readonly #checker: MessageChecker;
   readonly #limits: Limits;
   readonly #progress = new Map<Receiver | Room, Progress>();
-  readonly #medians = new Map<Room, number>();
 
   /** The checker must have recorded the whole log. */
   constructor(recording: Recording, checker: MessageChecker, limits: Limits) {
@@ -132,18 +131,18 @@ export class LogEnds {
    * 2. bob gets m2.
    * 3. m3 is sent, and bob gets it too, but still not m1.
    *
-   * Without a clock, it is enough that bob gets a later message of the same sender, or that most of the messages that
-   * reached anyone were sent after m1.
+   * Without a clock, it is enough that bob gets a later message of the same sender, or that most of the room's
+   * messages were sent after m1.
    */
   #isLeftBehind(miss: Miss): boolean {
     const { hasClock, files } = this.#recording;
-    const { sender, sentSeq, room } = miss.message;
+    const { sender, sentSeq } = miss.message;
     if (sentSeq < 0) return false;
     const { newestOfSender, settledSeq } = this.#progressOf(miss);
     const isOvertaken = sentSeq < (newestOfSender.get(sender) ?? -1);
     if (files.length > 1) return isOvertaken || (this.#shareBefore(sentSeq) < 0.5 && this.isOldInOwnFile(sentSeq));
     if (sentSeq < settledSeq) return true;
-    return !hasClock && (isOvertaken || sentSeq < getOrCreate(this.#medians, room, () => medianSendOf(room)));
+    return !hasClock && (isOvertaken || isInFirstHalf(miss.message));
   }
 
   #progressOf({ receivers, message: { room } }: Miss): Progress {
@@ -180,8 +179,10 @@ function progressOf(receivers: readonly Receiver[]): Progress {
   return { newestOfSender, settledSeq };
 }
 
-/** Most of the room's messages that reached anyone were sent at this event or later. */
-function medianSendOf({ messages }: Room): number {
-  const arrived = messages.filter(({ firstReceiver }) => firstReceiver !== undefined);
-  return arrived[Math.ceil(arrived.length / 2) - 1]?.sentSeq ?? -1;
+/** Even in a short log, a few messages may be in flight at once. */
+const fewMessages = 5;
+
+function isInFirstHalf({ room: { messages }, index }: MessageRecord): boolean {
+  const laterCount = messages.length - index - 1;
+  return laterCount > Math.max(fewMessages, messages.length / 2);
 }

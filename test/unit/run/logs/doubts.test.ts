@@ -150,7 +150,8 @@ describe('an unfinished log', () => {
   const history = `{"event":"read","node":"c","messages":["old","m1","m2"]}`;
   table(
     [
-      ['ends with unanswered sends', `${toBoth(1)}; ${sent(2, 10)}`, 'passed'],
+      ['ends with unanswered sends', `${toBoth(1)}; ${sent(2, 6)}`, 'passed'],
+      ['has no times, and hardly anything but unanswered sends', `${toBoth(1)}; ${sent(2, 100)}`, /^nobody got m2/],
       ['ends with the sends of the last second', timed(100, `${toBoth(1)}; ${sent(2, 10)}`), 'passed'],
       ['ends with the sends of a minute', timed(6_000, `${toBoth(1)}; ${sent(2, 10)}`), /^nobody got m2/],
       ['ends with concurrent sends', `${toBoth(1)}; ${sent(2)}; b broadcast x; a delivered x`, 'passed'],
@@ -163,7 +164,12 @@ describe('an unfinished log', () => {
       ['lacks one, in any order and within a second', timed(1, dropped), /^nobody got m7.*in flight/, anyOrder],
       ['lacks a job in the middle', dropped, /^nobody got m7/, queue],
       ['has a client that got only the first message', stalled, /^b never got m2/],
-      ['has a gap, and more messages in flight than the ledger lists', manyInFlight, /^a never got m2/, anyOrder],
+      [
+        'has a gap, and more messages in flight than the ledger lists',
+        timed(1, manyInFlight),
+        /^a never got m2/,
+        anyOrder,
+      ],
       ['begins with an older message', `${sent(1)}; b delivered old; ${got('b', 1)}`, 'passed'],
       ['has an older message in a history', `${toBoth(1, 2)}; ${history}`, 'passed'],
       ['has an unsent message in the middle', `${toB(1, 3)}; b delivered x; ${toB(4, 6)}`, /^b got x/],
