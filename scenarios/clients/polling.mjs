@@ -3,7 +3,7 @@
 import { request } from 'node:http';
 import { text as bodyOf } from 'node:stream/consumers';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { defineClient } from 'tutti/user';
+import { defineClient, Rejected } from 'tutti/user';
 
 const { SERVER = 'http://server:3000' } = process.env;
 
@@ -15,6 +15,7 @@ async function call(method, path, signal, body) {
     outgoing.on('timeout', () => outgoing.destroy(new Error('no answer'))).end(JSON.stringify(body));
   });
   const text = await bodyOf(response);
+  if ([413, 429].includes(response.statusCode)) throw new Rejected(`status ${response.statusCode}`);
   if (response.statusCode >= 300) throw new Error(`status ${response.statusCode}`);
   return text;
 }

@@ -185,7 +185,9 @@ export const sections = {
     ),
   known: knownSchema
     .prefault([])
-    .describe('Accepted findings: { finding, after, at, reason }. They do not fail a run. tutti accept writes them.'),
+    .describe(
+      'Accepted findings: { finding, after, at, served, reason }. They do not fail a run. tutti accept writes them.',
+    ),
   'event-order': keyword(['fifo', 'random'] as const)
     .prefault('fifo')
     .describe('Order of events in the same microsecond: fifo or random.'),
