@@ -49,6 +49,8 @@ export class Doubts {
   readonly #missed = new Map<ExemptionReason, Set<MessageId>>();
   /** Keyed by the latest membership of a client. */
   readonly #deliveriesOfNodes = new Map<Receiver, ReadonlySet<MessageRecord>>();
+  /** The messages with a line `refused`. */
+  readonly #refused: ReadonlySet<MessageId>;
   /** The clients that are a part of the system. */
   readonly #peers: ReadonlySet<NodeId>;
 
@@ -59,6 +61,9 @@ export class Doubts {
     this.#settings = settings;
     this.#ends = new LogEnds(recording, checker, settings);
     this.#listsAllFaults = settings.isComplete && recording.files.length === 1;
+    this.#refused = new Set(
+      recording.seqsOf(['refused']).map((seq) => recording.messages.textOf(recording.messageOf(seq))),
+    );
     this.#peers = new Set(recording.seqsOf(['peer']).map((seq) => recording.nodeOf(seq)));
   }
 
@@ -97,8 +102,7 @@ export class Doubts {
     if (reason === 'not-subscribed') return this.#lacksSubscription(miss) ? 'no-subscription' : undefined;
     if (reason === 'faults-unknown') return this.#causeOfLoss(message);
     // Only a clock or a `refused` line shows that the send has failed at once.
-    if (reason === 'refused' && !this.#recording.hasClock && this.#recording.countOf('refused') === 0)
-      return 'failed-send';
+    if (reason === 'refused' && !this.#recording.hasClock && !this.#refused.has(message.id)) return 'failed-send';
     if (reason === 'unfinished') return 'not-in-flight';
     if (exemptions[reason].state === 'undecided') return reason;
     if (fault === undefined) return undefined;

@@ -17,11 +17,13 @@ export interface Limits {
 /** In this share at each end of a file, messages may overtake each other at will. A busy system has many in flight. */
 const edgeShare = 0.1;
 
-/** The newest messages that a receiver, or all consumers of a queue, got. Each number is the event of a send. */
+/** The newest messages that a receiver, or all consumers of a queue, got. The first two are events of sends. */
 interface Progress {
   readonly newestOfSender: ReadonlyMap<number | undefined, number>;
   /** The newest message that had arrived when the newest of all was sent. */
   readonly settledSeq: number;
+  /** The event of the last delivery; -1 if there is none. */
+  readonly lastDeliverySeq: number;
 }
 
 export class LogEnds {
@@ -59,7 +61,8 @@ export class LogEnds {
     if (atUs === undefined || sinceUs === undefined) return false;
     if (atUs <= faults.holds.deadlineUs(sinceUs, latencyLimitUs)) return false;
     const fault = faults.find(path, (each) => {
-      const { startSeq, endUs = atUs } = each;
+      // A fault without an end may only lack its line `recovered`, so it does not count for ever.
+      const { startSeq, startUs = atUs, endUs = startUs } = each;
       return startSeq < seq && atUs <= endUs + recoveryLimitUs && !faults.hasRecovered(path, each);
     });
     return fault === undefined;
@@ -131,21 +134,32 @@ export class LogEnds {
    * 2. bob gets m2.
    * 3. m3 is sent, and bob gets it too, but still not m1.
    *
-   * Without a clock, it is enough that bob gets a later message of the same sender, or that most of the room's
+   * Without a clock, it is enough that bob gets a later message of the same sender, or that more than a few
    * messages were sent after m1.
    */
   #isLeftBehind(miss: Miss): boolean {
     const { hasClock, files } = this.#recording;
-    const { sender, sentSeq } = miss.message;
+    const { sender, sentSeq, room, index } = miss.message;
     if (sentSeq < 0) return false;
     const { newestOfSender, settledSeq } = this.#progressOf(miss);
     const isOvertaken = sentSeq < (newestOfSender.get(sender) ?? -1);
-    if (files.length > 1) return isOvertaken || (this.#shareBefore(sentSeq) < 0.5 && this.isOldInOwnFile(sentSeq));
+    if (files.length > 1) return isOvertaken || (this.isOldInOwnFile(sentSeq) && this.#isWithinReceiverFile(miss));
     if (sentSeq < settledSeq) return true;
-    return !hasClock && (isOvertaken || isInFirstHalf(miss.message));
+    return !hasClock && (isOvertaken || room.messages.length - index - 1 > maxInFlightOf(room));
   }
 
-  #progressOf({ receivers, message: { room } }: Miss): Progress {
+  /** Whether the receiver's file goes on for more than the latency limit after its last delivery. */
+  hasFallenSilent(path: Path): boolean {
+    const { lastDeliverySeq } = this.#progressOf(path);
+    return lastDeliverySeq >= 0 && this.isOldInOwnFile(lastDeliverySeq);
+  }
+
+  /** The receiver's file may end earlier, but not before half of the sender's, nor long after its last delivery. */
+  #isWithinReceiverFile(miss: Miss): boolean {
+    return this.#shareBefore(miss.message.sentSeq) < 0.5 || this.hasFallenSilent(miss);
+  }
+
+  #progressOf({ receivers, message: { room } }: Path): Progress {
     const key = receivers.length === 1 ? itemAt(receivers, 0) : room;
     return getOrCreate(this.#progress, key, () => progressOf(receivers));
   }
@@ -166,6 +180,7 @@ function progressOf(receivers: readonly Receiver[]): Progress {
   const newestOfSender = new Map<number | undefined, number>();
   let newestSeq = -1;
   let settledSeq = -1;
+  let lastDeliverySeq = -1;
   const visitAll = (visit: (message: MessageRecord, seq: number) => void) => {
     for (const { deliveries } of receivers) deliveries.forEach(visit);
   };
@@ -174,15 +189,13 @@ function progressOf(receivers: readonly Receiver[]): Progress {
     newestSeq = Math.max(newestSeq, sentSeq);
   });
   visitAll(({ sentSeq }, seq) => {
+    lastDeliverySeq = Math.max(lastDeliverySeq, seq);
     if (seq < newestSeq) settledSeq = Math.max(settledSeq, sentSeq);
   });
-  return { newestOfSender, settledSeq };
+  return { newestOfSender, settledSeq, lastDeliverySeq };
 }
 
-/** Even in a short log, a few messages may be in flight at once. */
-const fewMessages = 5;
-
-function isInFirstHalf({ room: { messages }, index }: MessageRecord): boolean {
-  const laterCount = messages.length - index - 1;
-  return laterCount > Math.max(fewMessages, messages.length / 2);
+/** Without a clock, up to 20 messages may be in flight at once, but in a short log not most of them. */
+function maxInFlightOf({ messages }: Room): number {
+  return Math.min(20, Math.max(5, messages.length / 2));
 }

@@ -51,7 +51,7 @@ export function* findUnplaced(room: Readonly<Room>, search: Search): Iterable<La
     let message: MessageRecord | undefined;
     if (state !== 'member' || hasUnsubscribed)
       message = isUnfinished ? undefined : findSkipped(receiver, (each) => isExpected(each) && isLacking(each));
-    else if (isUnfinished) message = findMostlyLacking(ofSenders, got);
+    else if (isUnfinished) message = findMostlyLacking(ofSenders, got) ?? findInSilence(ofSenders, got, receiver, ends);
     else if (isOneFile) message = findAfterJoin(unsent, receiver, isLacking);
     else message = (joinedSeq < 0 ? unsent : expected).find(isLacking);
     if (message !== undefined) yield { node, message };
@@ -104,4 +104,18 @@ function findMostlyLacking(ofSenders: readonly (readonly MessageRecord[])[], got
     if (lacking.length > own.length / 2 + 1) return lacking[Math.floor(lacking.length / 2)];
   }
   return undefined;
+}
+
+/** Finds a message that was sent after the client's last one, while its file goes on without any delivery. */
+function findInSilence(
+  ofSenders: readonly (readonly MessageRecord[])[],
+  got: ReadonlySet<MessageRecord>,
+  receiver: Receiver,
+  ends: LogEnds,
+): MessageRecord | undefined {
+  return ofSenders
+    .flatMap((own) => own[own.findLastIndex((message) => got.has(message)) + 1] ?? [])
+    .find(
+      (message) => ends.isOldInOwnFile(message.sentSeq) && ends.hasFallenSilent({ message, receivers: [receiver] }),
+    );
 }

@@ -137,6 +137,12 @@ describe('several files', () => {
     ['show that a client came back', `${ofA} | b joined; ${got('b', 1, 8)}; b joined; ${got('b', 9)}`, 'passed'],
     ['begin and end at different times', `${ofA} | ${got('b', 3, 7)}`, 'passed', unfinished],
     ['end a minute apart', `${timed(6_000, sent(1, 11))} | 0 ${got('b', 1)}`, /^nobody got/, unfinished],
+    [
+      'go on long after a client got its last message',
+      `${timed(6_000, sent(1, 20))} | ${timed(6_000, got('b', 1, 12))}; 200000 b disconnected`,
+      /^nobody got m13/,
+      unfinished,
+    ],
     ['share only the last message', `${ofA} | ${got('b', 9)}`, /^b never got/, unfinished],
     ['share only the first message', `${ofA} | ${got('b', 1)}`, /^b never got/, unfinished],
   ]);
@@ -146,12 +152,19 @@ describe('an unfinished log', () => {
   const unanswered = `${toB(1, 4)}; ${sent(5)}; ${toB(6, 9)}`;
   const dropped = `${toB(1, 6)}; ${acknowledged(7)}; ${toB(8, 12)}`;
   const stalled = `${toBoth(1)}; ${each(2, 9, (nth) => `${acknowledged(nth)}; ${got('a', nth)}`)}`;
+  const goesDeaf = `${toBoth(1, 50)}; ${each(51, 95, (nth) => `${acknowledged(nth)}; ${got('a', nth)}`)}`;
   const manyInFlight = `${toBoth(1)}; ${toB(2)}; ${toBoth(3, 5)}; ${each(6, 150, acknowledged)}`;
   const history = `{"event":"read","node":"c","messages":["old","m1","m2"]}`;
   table(
     [
       ['ends with unanswered sends', `${toBoth(1)}; ${sent(2, 6)}`, 'passed'],
       ['has no times, and hardly anything but unanswered sends', `${toBoth(1)}; ${sent(2, 100)}`, /^nobody got m2/],
+      ['has no times, and a client that stops in the middle', goesDeaf, /^b never got m51/],
+      [
+        'has a fault that never ends',
+        `${timed(1, `${toBoth(1)}; ${crash}; ${acknowledged(2)}`)}; 3000000 c joined`,
+        /in flight/,
+      ],
       ['ends with the sends of the last second', timed(100, `${toBoth(1)}; ${sent(2, 10)}`), 'passed'],
       ['ends with the sends of a minute', timed(6_000, `${toBoth(1)}; ${sent(2, 10)}`), /^nobody got m2/],
       ['ends with concurrent sends', `${toBoth(1)}; ${sent(2)}; b broadcast x; a delivered x`, 'passed'],
