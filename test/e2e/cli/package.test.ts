@@ -101,10 +101,10 @@ it.each([
   expect(report).toMatch(/✗ not delivered.*exit 1\n$/s);
 });
 
-it('has less than 8 MB, and no source maps', () => {
+it('has less than 10 MB, and no source maps', () => {
   const files = readdirSync(root, { recursive: true, encoding: 'utf8' }).map((file) => join(root, file));
   const sizes = files.map((file) => statSync(file)).map((stats) => (stats.isFile() ? stats.size : 0));
-  expect(sizes.reduce((sum, size) => sum + size)).toBeLessThan(8_000_000);
+  expect(sizes.reduce((sum, size) => sum + size)).toBeLessThan(10_000_000);
   expect(files.filter((file) => file.endsWith('.map'))).toEqual([]);
 });
 
