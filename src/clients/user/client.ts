@@ -339,7 +339,8 @@ export class Client<Connection, Cursor> {
     const { signal } = session.closing;
     const fail = (reason: unknown) => {
       if (session.removedRooms.has(room)) return;
-      markFailed(session.sends, this.#channel.nowMs());
+      // Without `connect`, the sends have connections of their own.
+      if (this.#definition.connect !== undefined) markFailed(session.sends, this.#channel.nowMs());
       this.#fail(session, 'receive', reason);
       this.#unsubscribe(session, [room]);
     };

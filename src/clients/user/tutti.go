@@ -752,7 +752,9 @@ func (r *runner[C]) receive(ctx context.Context, s *session, connection C, room 
 	if err != nil && !isRemoved {
 		r.fail(s, "receive", err)
 		r.change(func() {
-			markFailed(s.sends...)
+			if r.Connect != nil { // Otherwise the sends have connections of their own.
+				markFailed(s.sends...)
+			}
 			r.unsubscribe(s, room)
 		})
 	}

@@ -640,7 +640,8 @@ class _Client:
             if session.state == "open":
                 self._print(f"{step} failed: {description}")
                 self._report(type="failed", step=step, reason=description)
-            if step in ("the connection", "receive"):
+            # Without `connect`, the sends have connections of their own.
+            if step in ("the connection", "receive") and self._definition.connect is not None:
                 for send in session.sends:
                     send.mark_failed()
             self._unsubscribe(session, lost_rooms)

@@ -74,6 +74,17 @@ export const user = {
   },
 
   /**
+   * Reports that a send has failed within a second of its start. Follow it with `unknown`, or with a retry. Only a client
+   * with an outbox needs this, because tutti otherwise counts that second from the request.
+   *
+   * @example
+   * if (response.status === 503 && Date.now() - startMs <= 1000) user.refused(text);
+   */
+  refused(text: string): void {
+    simulation()?.report({ type: 'refused', text });
+  },
+
+  /**
    * Reports that the service has acknowledged a subscription: this client must get the room's messages from now on.
    * tutti needs this report if the scenario's guarantees say `to: subscribed` or `to: connected`.
    *

@@ -100,8 +100,8 @@ describe('a message above the guaranteed size', () => {
     expect(exempted).toContainEqual({ kind: 'lost', reason: 'refused', count: 1 });
   });
 
-  it('must get an answer', () => {
-    expect(meeting('ignores').kinds).toEqual(['send-failed']);
+  it.each(['ignores', 'ignores-and-kicks'])('must get an answer on its own connection: %s', (mistake) => {
+    expect(meeting(mistake).kinds).toEqual(['send-failed']);
   });
 
   it('is no exemption if the server stops', () => {
