@@ -127,8 +127,9 @@ export class LatencyCheck {
     const dueUs = isAcknowledgedAtOnce ? message.sentUs : message.committedUs;
     if (!this.#facts.listsAllFaults || dueUs === undefined) return undefined;
     if (!this.#isOverdue(wait, dueUs, atUs)) return undefined;
-    // A node at its capacity works through a backlog. The run notices if that never ends.
-    if (this.#facts.wasAtCapacitySince?.(atUs - this.#facts.recoveryLimitUs)) return undefined;
+    // An overloaded node of a protocol works through a backlog. The run notices if that never ends.
+    const overloadUs = this.#facts.lastOverloadUs?.() ?? -1;
+    if (overloadUs >= Math.max(0, atUs - this.#facts.recoveryLimitUs)) return undefined;
     const miss = { message, receivers: [receiver], laterMessage: undefined, skippedSeq: wait.seq ?? never };
     if (exemptionOf({ ...miss, isExempt: false, stage: 'pending' }, this.#facts) !== undefined) return undefined;
     return { us: atUs - dueUs, although: this.#afterRecovery };
