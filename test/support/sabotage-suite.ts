@@ -30,7 +30,7 @@ export const sabotages: readonly Sabotage[] = [
   { bug: 'hangs-up-after-restart', finding: 'stuck' },
   { bug: 'rejects-after-restart', finding: 'stuck' },
   { bug: 'takes-only-short-texts-after-restart', finding: 'stuck' },
-  { bug: 'deadlocks-on-large-message', hasOneSender: true },
+  { bug: 'deadlocks-on-large-message', finding: 'stuck', hasOneSender: true },
   { bug: 'never-acknowledges-after-restart', finding: 'stuck' },
   { bug: 'ignores-c2-after-restart', finding: 'stuck' },
   { bug: 'loses-a-wake-up', finding: 'late' },
