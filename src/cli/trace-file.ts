@@ -8,6 +8,7 @@ import { openStream } from '../base/files/write.ts';
 import type { Secrets } from '../base/secrets.ts';
 import { describeEvent } from '../explain/trace/describe.ts';
 import { maskedEntries } from '../explain/trace/masked-trace.ts';
+import { segmentFollower } from '../explain/trace/traffic/summary.ts';
 import { traceEndLine, traceHeaderLine, traceLine } from '../report/index.ts';
 import { nodeNamesOf, type RunOptions, type RunResult } from '../run/index.ts';
 import { InputError } from '../scenario/errors.ts';
@@ -65,6 +66,7 @@ const maxHeldEntries = 2_000_000;
 class MaskingTracer implements Tracer {
   readonly #write: (entry: TraceEntry) => void;
   readonly #held: TraceEntry[] = [];
+  readonly #follow = segmentFollower();
   #secrets: Secrets | undefined;
   #isCutShort = false;
 
@@ -77,8 +79,10 @@ class MaskingTracer implements Tracer {
   };
 
   record(entry: TraceEntry): void {
-    if (this.#secrets === undefined) this.#write(entry);
-    else if (this.#held.length < maxHeldEntries) this.#held.push(entry);
+    if (this.#secrets === undefined) {
+      this.#follow(entry);
+      this.#write(entry);
+    } else if (this.#held.length < maxHeldEntries) this.#held.push(entry);
     else this.#isCutShort = true;
   }
 

@@ -1,12 +1,14 @@
 /** Describes the most frequent traffic in a run that hit its timeout or its event limit. */
 
+import { shorten } from '../base/cut.ts';
 import { groupBy, lastOf } from '../base/lists.ts';
 import { masked } from '../base/secrets.ts';
 import type { SampledPacket, TrafficSample } from '../run/counters/traffic-sampler.ts';
 import { shapeOf } from './trace/contrast.ts';
 import { Inflater } from './trace/plain/inflater.ts';
 import { decodeStream } from './trace/plain/plain-writes.ts';
-import { decodeBytes, toLine } from './trace/traffic/describe-bytes.ts';
+import { Conversation } from './trace/traffic/conversation.ts';
+import { toLine } from './trace/traffic/decoder.ts';
 
 /** Two lines, because a request and its response are equally frequent and both should be shown. */
 const maxLines = 2;
@@ -50,8 +52,9 @@ function maskedPacket(packet: SampledPacket, secrets: TrafficSample['secrets']):
   return { ...packet, content: decodeStream(Buffer.from(content), [content.length], new Inflater(), secrets).bytes };
 }
 
-function textOf({ content }: SampledPacket): string {
-  if (typeof content === 'string') return toLine(content, maxCharacters);
-  const [first] = decodeBytes(content, maxCharacters);
-  return toLine(first?.http?.start ?? first?.text ?? '', maxCharacters);
+function textOf({ from, to, content, opening }: SampledPacket): string {
+  if (typeof content === 'string') return shorten(content, maxCharacters);
+  const conversation = opening === undefined ? new Conversation() : Conversation.after(opening, from, to);
+  const [first] = conversation.add(from, () => content)();
+  return toLine(first?.http ?? first?.text ?? '', maxCharacters);
 }

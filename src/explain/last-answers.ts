@@ -1,9 +1,9 @@
 /** The evidence for an error in the setup: the last answers and the last output of the programs that it involves. */
 
+import { shorten } from '../base/cut.ts';
 import type { NodeId } from '../contract/index.ts';
 import type { ProgramSetupError } from '../run/index.ts';
 import { HopGraph } from './graph/hop-graph.ts';
-import { shorten } from './trace/traffic/decoder.ts';
 import { textOf } from './trace/transfer-text.ts';
 import type { Transfer } from './trace/transfers.ts';
 
@@ -48,7 +48,7 @@ function lastTargetOf({ entries }: HopGraph, node: NodeId): NodeId | undefined {
 
 function describe(graph: HopGraph, transfer: Transfer): string {
   const { from, to, connection, index } = transfer;
-  const quoted = (each: Transfer) => `"${shorten(textOf(graph, each).trim(), maxTextLength, '…')}"`;
+  const quoted = (each: Transfer) => `"${shorten(textOf(graph, each).trim(), maxTextLength)}"`;
   if (transfer.isRequest)
     return `${nameOf(graph, to)} has not answered ${quoted(transfer)} from ${nameOf(graph, from)}`;
   const request = graph.transfers.findLast(

@@ -8,6 +8,7 @@ import { getOrCreate } from '../base/maps.ts';
 import { Queue } from '../base/queue.ts';
 import type { NodeId } from '../contract/index.ts';
 import { type EntryOf, isFault, isPacketEntry, type TraceEntry } from '../simulator/index.ts';
+import { Openings } from './openings.ts';
 
 /** `near`: close to the send of a message of the finding. `named`: has such a message. `aside`: at a bystander. */
 export type Relevance = 'near' | 'named' | 'other' | 'aside';
@@ -33,6 +34,9 @@ export class Outline {
   readonly #kept: Numbered[] = [];
   readonly #kinds = new Map<string, EntriesOfKind>();
   readonly #unread = new UnreadWrites();
+  readonly #openings = new Openings();
+  /** The connections whose latest write is not kept. */
+  readonly #withGap = new Set<string>();
   /** The events whose packets are kept. Without its arrival, such a packet would look as if it was never read. */
   readonly #sendingEvents = new Set<number>();
   /** By node: its last kept write, and the files that it has synced since. Without its sync, a write looks unsynced. */
@@ -69,17 +73,27 @@ export class Outline {
     }
     const isSelected = relevance === 'near' || isFollowed;
     const isKept = isSelected || this.#isSequel(entry);
-    if (entry.what === 'socket' && entry.name === 'write') this.#unread.write(entry, isKept);
+    if (isWrite(entry)) this.#unread.write(entry, isKept);
     if (entry.what === 'send' && isSelected) this.#sendingEvents.add(entry.cause);
     if (entry.what === 'disk' && entry.name === 'write' && isSelected)
       this.#lastWrites.set(entry.node, { event: entry.event, syncedFiles: new Set() });
-    if (isKept) this.#kept.push({ nth: this.#count++, entry });
+    if (isKept) this.#kept.push({ nth: this.#count++, entry: this.#withOpening(entry) });
     else if (relevance !== 'aside' || entry.what !== 'observe') this.#addToKind(entry);
+    if (isWrite(entry)) this.#openings.add(entry.detail.connection, entry.node, entry.detail.bytes);
+    if (isWrite(entry) && !isKept) this.#withGap.add(entry.detail.connection);
   }
 
   /** Returns the outline, followed by the entries of the window. Call it once, because it consumes the unread writes. */
   followedBy(window: readonly TraceEntry[]): readonly TraceEntry[] {
-    return [...this.entries, ...window.map((entry) => (isRead(entry) ? this.#unread.read(entry) : entry))];
+    return [
+      ...this.entries,
+      ...window.map((entry) => (isRead(entry) ? this.#unread.read(entry) : this.#withOpening(entry))),
+    ];
+  }
+
+  #withOpening(entry: TraceEntry): TraceEntry {
+    if (!isWrite(entry) || !this.#withGap.delete(entry.detail.connection)) return entry;
+    return { ...entry, opening: this.#openings.of(entry.detail.connection, entry.node) };
   }
 
   /** Whether the entry tells what has become of a kept packet, write or file. */
@@ -125,6 +139,10 @@ type SocketWrite = Extract<EntryOf<'socket'>, { readonly name: 'write' }>;
 
 function isRead(entry: TraceEntry): entry is SocketRead {
   return entry.what === 'socket' && entry.name === 'read';
+}
+
+function isWrite(entry: TraceEntry): entry is SocketWrite {
+  return entry.what === 'socket' && entry.name === 'write';
 }
 
 /** Marks the bytes of each read whose write the trace lacks, so that the other bytes still match their writes. */

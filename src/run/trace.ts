@@ -39,6 +39,8 @@ export interface Trace {
   readonly changedSettings?: readonly ChangedSetting[];
   /** A finding may need even the skew of healthy clocks. */
   readonly clocks?: Scenario['clocks'];
+  /** The kinds of packets that the protocol declares as heartbeats. */
+  readonly heartbeats?: readonly string[] | undefined;
   /** False for a protocol. */
   readonly runsPrograms?: boolean;
   /** By node id. */

@@ -38,6 +38,7 @@ export {
   isPacketEntry,
   type Links,
   type LostData,
+  type Opening,
   operationOf,
   type PacketEntry,
   packetOf,

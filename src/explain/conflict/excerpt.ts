@@ -1,7 +1,8 @@
 /** Shortens states for the table of a conflict. A list keeps the rival messages and its length. */
+
+import { shorten } from '../../base/cut.ts';
 import { printable } from '../../base/escape.ts';
 import { isStateRecord, placeholder } from '../../simulator/index.ts';
-import { truncateText } from '../trace/describe.ts';
 import { omittedCountOf, pathTo, tailOf } from '../trace/state-changes.ts';
 
 /** Whether the value names a rival message. */
@@ -18,7 +19,7 @@ export function fieldsOf(value: unknown, hasRival: RivalTest, path = ''): readon
   const entries = isStateRecord(value) ? Object.entries(value) : [];
   const hasNamedFields = entries.length > 0 && entries.every(([key]) => !/\d/.test(key));
   const isSplit = path === '' ? isStateRecord(value) : hasNamedFields;
-  if (!isSplit) return [[printable(path), printable(truncateText(excerptOf(value, hasRival), maxValueLength))]];
+  if (!isSplit) return [[printable(path), printable(shorten(excerptOf(value, hasRival), maxValueLength))]];
   return entries.flatMap(([key, item]) => fieldsOf(item, hasRival, pathTo(path, key)));
 }
 

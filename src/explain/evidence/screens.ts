@@ -2,6 +2,8 @@
  * Rows for a client that reports its visible message list: one for each change in how the list shows the
  * followed messages.
  */
+
+import { shorten } from '../../base/cut.ts';
 import { printable } from '../../base/escape.ts';
 import { excerptOf } from '../../base/lists.ts';
 import type { ListEntry, NodeId } from '../../contract/index.ts';
@@ -9,7 +11,6 @@ import { isObservation } from '../../simulator/index.ts';
 import { editShownBy, type MessagePath } from '../graph/hop-graph.ts';
 import type { Line } from '../rows/lines.ts';
 import type { Subject } from '../subject.ts';
-import { truncateText } from '../trace/describe.ts';
 
 /**
  * How a client's message list shows the messages that a finding is about. Two lists have the same `key` if they differ
@@ -46,7 +47,7 @@ export function screenLines(subject: Subject, node: NodeId): readonly Line[] {
 }
 
 function viewOfState(state: string | undefined): View | undefined {
-  return state === undefined ? undefined : { key: state, text: `has the state ${truncateText(printable(state), 200)}` };
+  return state === undefined ? undefined : { key: state, text: `has the state ${shorten(printable(state), 200)}` };
 }
 
 function viewOf({ graph, finding, path: followed }: Subject, list: readonly ListEntry[]): View | undefined {

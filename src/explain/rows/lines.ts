@@ -1,11 +1,13 @@
 /** Turns selected trace entries into rows of text. */
+
+import { shorten } from '../../base/cut.ts';
 import { escapeInvisible } from '../../base/escape.ts';
 import type { AnyPacket, Message, MessageId, Outcome } from '../../contract/index.ts';
 import type { TimelineStep } from '../../run/evidence.ts';
 import { unusualCharacters } from '../../run/workload/body.ts';
 import { broadcastOf, type EntryOf, isFault, operationOf } from '../../simulator/index.ts';
 import type { HopGraph } from '../graph/hop-graph.ts';
-import { countBytes, describeEvent, describePacket, fileNameOf, truncateText } from '../trace/describe.ts';
+import { countBytes, describeEvent, describePacket, fileNameOf } from '../trace/describe.ts';
 import { describeStateChanges, dropsItem, stateChanges } from '../trace/state-changes.ts';
 import { describeFault, isExit, type Phrase, withoutActor } from './faults.ts';
 import { describeWrites, listIds, lossPhrases } from './writes.ts';
@@ -67,7 +69,7 @@ export function describeEntry(graph: HopGraph, index: number, followed: readonly
 }
 
 function nameOfPacket(packet: AnyPacket): string {
-  return truncateText(describePacket(packet), 40);
+  return shorten(describePacket(packet), 40);
 }
 
 /**

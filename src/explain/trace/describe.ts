@@ -1,5 +1,6 @@
 /** Describes events in words. */
 
+import { shorten } from '../../base/cut.ts';
 import { printable } from '../../base/escape.ts';
 import { type AnyPacket, type Message, type NodeId, type Operation, observations } from '../../contract/index.ts';
 import type { NameOf } from '../../run/trace.ts';
@@ -251,7 +252,7 @@ function describeLoss({ name, detail }: EntryOf<'lost'>, from: string, to: strin
 
 function firstLine(output: string): string {
   const [line = ''] = output.trim().split('\n', 1);
-  return truncateText(printable(line), 120);
+  return shorten(printable(line), 120);
 }
 
 /** Returns a packet's summary if it has one, or else its kind and fields, such as `append (room general, term 3)`. */
@@ -262,7 +263,7 @@ export function describePacket(packet: AnyPacket): string {
   const text = Object.entries(rest)
     .map(([name, value]) => `${name} ${describeValue(value)}`)
     .join(', ');
-  return text === '' ? kind : `${kind} (${truncateText(text, 160)})`;
+  return text === '' ? kind : `${kind} (${shorten(text, 160)})`;
 }
 
 export function describeOperation(operation: Operation): string {
@@ -296,7 +297,7 @@ function describeReport({ name, detail }: EntryOf<'observe'>, nameOf: NameOf): s
     if (isReload) return ` ${room} [], in a new document`;
     const names = entries.map(({ message, isPending }) => `${message.id}${isPending ? ' (pending)' : ''}`);
     const kept = (count: number) => (count === 0 ? [] : [`${count} kept`]);
-    return ` ${room} [${truncateText([...kept(keptAbove), ...names, ...kept(keptBelow)].join(', '), 90)}]`;
+    return ` ${room} [${shorten([...kept(keptAbove), ...names, ...kept(keptBelow)].join(', '), 90)}]`;
   }
   const kinds = observations[name].arguments.map(([, kind]) => kind);
   const isNode = (nth: number) => kinds[nth] === 'client' || kinds[nth] === 'server';
@@ -305,7 +306,7 @@ function describeReport({ name, detail }: EntryOf<'observe'>, nameOf: NameOf): s
     if (value === undefined || (value === 0 && kinds[nth] === 'position')) return [];
     return isNode(nth) && typeof value === 'number' ? nameOf(value) : describeValue(value);
   });
-  return text.length === 0 ? '' : ` ${truncateText(text.join(' '), 90)}`;
+  return text.length === 0 ? '' : ` ${shorten(text.join(' '), 90)}`;
 }
 
 /** Undefined unless the entries are the two directions of one link fault. */
@@ -346,10 +347,6 @@ function describeField([name, value]: [string, unknown]): string {
 
 export function isMessage(value: object): value is Message {
   return 'id' in value && 'bytes' in value && value.bytes instanceof Uint8Array;
-}
-
-export function truncateText(text: string, maxLength: number): string {
-  return text.length <= maxLength ? text : `${text.slice(0, maxLength - 1)}…`;
 }
 
 /** Says where in a handler a crash happened. Returns an empty string for a crash between two handlers. */

@@ -11,13 +11,17 @@ import { isTcpPacket } from '../../simulator/network/tcp-packet.ts';
 import { isSegment } from './mentions.ts';
 import { Inflater } from './plain/inflater.ts';
 import { decodeStream } from './plain/plain-writes.ts';
+import { segmentFollower } from './traffic/summary.ts';
 
-/**
- * Returns the entries with secrets masked, at unchanged indices. Most bytes are never shown, so getters mask them
- * lazily.
- */
+/** Returns the entries as they may be shown: with secrets masked, at unchanged indices, and with decoded segments. */
 export function maskedEntries(entries: readonly TraceEntry[], secrets: Secrets | undefined): readonly TraceEntry[] {
-  if (secrets === undefined) return entries;
+  const shown = secrets === undefined ? entries : withoutSecrets(entries, secrets);
+  shown.forEach(segmentFollower());
+  return shown;
+}
+
+/** Most bytes are never shown, so getters mask them lazily. */
+function withoutSecrets(entries: readonly TraceEntry[], secrets: Secrets): readonly TraceEntry[] {
   const inflater = new Inflater();
   const maskTraffic: MaskBytes = (bytes, ends) => decodeStream(bytes, ends, inflater, secrets).bytes;
   const writes = new Streams(maskTraffic);

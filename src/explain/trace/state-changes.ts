@@ -2,6 +2,7 @@
  * Compares two snapshots of a process's `state()`, and describes the difference. A large snapshot has placeholders for
  * omitted parts. An item that might be in an omitted part is never reported as lost or gained.
  */
+import { shorten } from '../../base/cut.ts';
 import { printable } from '../../base/escape.ts';
 import { isPlaceholder, isStateRecord, omittedKey } from '../../simulator/index.ts';
 
@@ -129,8 +130,7 @@ function firstOf(texts: readonly string[], count: number): readonly string[] {
 }
 
 function shortTextOf(value: unknown): string {
-  const text = textOf(value);
-  return text.length > maxValueLength ? `${text.slice(0, maxValueLength - 1)}…` : text;
+  return shorten(textOf(value), maxValueLength);
 }
 
 function textOf(value: unknown): string {

@@ -1,15 +1,14 @@
 /** The content of a transfer, short enough for one line. The text of each message is replaced by its id. */
 
 import { defined } from '../../base/assert.ts';
+import { cutText } from '../../base/cut.ts';
 import { printable } from '../../base/escape.ts';
 import { getOrCreate } from '../../base/maps.ts';
 import type { Message, MessageId } from '../../contract/index.ts';
+import type { Trace } from '../../run/trace.ts';
 import { describePacket } from './describe.ts';
-import { type Decoded, soundsLikeHeartbeat, textOrSize } from './traffic/decoder.ts';
-import { decodeBytes, toLine } from './traffic/describe-bytes.ts';
+import { type Decoded, latin1Of, maxBytes, toLine } from './traffic/decoder.ts';
 import type { Transfer } from './transfers.ts';
-
-const maxDecodedCharacters = 4_096;
 
 /** Matches a masked secret, which is shortened because a masked token would fill the line. */
 const longMask = /\*{4,}/g;
@@ -17,7 +16,7 @@ const longMask = /\*{4,}/g;
 const randomId = /(?<![\w-])(?=[\w-]*\d)(?=[\w-]*[a-z])[\w-]{20,}/gi;
 
 /** One decoded protocol message. Its text is a printable line, in which each broadcast's text is replaced by its id. */
-export type Command = Omit<Decoded, 'length' | 'inner' | 'wholeText'>;
+export type Command = Omit<Decoded, 'wholeText'>;
 
 interface Messages {
   readonly messages: ReadonlyMap<MessageId, Message>;
@@ -31,43 +30,34 @@ export const promptUs = 200_000;
 export function commandsOf(graph: Messages, transfer: Transfer): readonly Command[] {
   const { content, ids } = transfer;
   return getOrCreate(commands, transfer, () => {
-    if (!(content instanceof Uint8Array))
-      return [{ text: describePacket(content), isHeartbeat: soundsLikeHeartbeat(content.kind) }];
-    return decodeBytes(withoutChunkSize(content), maxDecodedCharacters)
-      .flatMap((message) => message.inner ?? splitLines(graph, transfer, message))
+    if (!(content instanceof Uint8Array)) return [{ text: describePacket(content) }];
+    return transfer
+      .decode()
+      .flatMap((message) => (message.isPlain && transfer.isRequest ? splitRequests(graph, ids, message.text) : message))
       .map((message) => {
-        const line = toLine(
-          message.http === undefined ? (message.wholeText ?? message.text) : describeHttp(message.http),
-          maxDecodedCharacters,
-        );
-        // The decoders read only the start of a long write, so they may cut a UTF-8 character in half. Replace that
-        // with `…`.
         const text = [...new Set(ids)]
-          .reduce((rest, id) => withoutBody(rest, id, graph), line)
-          .replace(/\ufffd(\.{3}|$)/g, '…')
+          .reduce((rest, id) => withoutBody(rest, id, graph), toLine(message.wholeText ?? message.text, maxBytes))
           .replace(longMask, '***')
           .replace(randomId, (token) =>
-            ids.some((id) => token.includes(id)) ? token : `${token.slice(0, 4)}…${token.slice(-3)}`,
+            ids.some((id) => token.includes(id))
+              ? token
+              : `${cutText(token, 0, 4)}…${cutText(token, token.length - 3)}`,
           );
         return { ...message, text };
       });
   });
 }
 
-/** In a request that no decoder knows, each line counts as a command. The line breaks of a message do not count. */
-function splitLines(
-  { messages }: Messages,
-  { ids, content, isRequest }: Transfer,
-  decoded: Decoded,
-): readonly Decoded[] {
-  const latin1 = (bytes: Uint8Array) => Buffer.from(bytes.subarray(0, maxDecodedCharacters)).toString('latin1');
-  if (!isRequest || !(content instanceof Uint8Array) || decoded.text !== latin1(content)) return [decoded];
-  const text = [...new Set(ids)].reduce(
-    (rest, id) => rest.replaceAll(latin1(defined(messages.get(id), 'a mentioned message').bytes), () => id),
-    decoded.text,
-  );
-  const lines = text.split('\n').filter((line) => line.trim() !== '');
-  return lines.length === 0 ? [{ ...decoded, text: '' }] : lines.map((line) => ({ ...decoded, text: line }));
+/**
+ * In text that no protocol has decoded, each line counts as a command, or each frame if the text ends with a NUL. The
+ * line breaks of a message do not count.
+ */
+function splitRequests({ messages }: Messages, ids: readonly MessageId[], whole: string): readonly Decoded[] {
+  const bodyOf = (id: MessageId) =>
+    latin1Of(defined(messages.get(id), 'a mentioned message').bytes.subarray(0, maxBytes));
+  const text = [...new Set(ids)].reduce((rest, id) => rest.replaceAll(bodyOf(id), () => id), whole);
+  const parts = text.split(/\0\s*$/.test(text) ? /(?<=\0)(?!\0)/ : '\n').filter((part) => part.trim() !== '');
+  return parts.length === 0 ? [{ text: '' }] : parts.map((part) => ({ text: part }));
 }
 
 export function textOf(graph: Messages, transfer: Transfer): string {
@@ -76,29 +66,11 @@ export function textOf(graph: Messages, transfer: Transfer): string {
     .join('; ');
 }
 
-export function isHeartbeat(graph: Messages, transfer: Transfer): boolean {
+/** A heartbeat is a packet of a kind that its protocol declares as one, or a write that its protocol defines as one. */
+export function isHeartbeat(graph: Messages & { readonly trace: Trace }, transfer: Transfer): boolean {
+  const { content } = transfer;
+  if (!(content instanceof Uint8Array)) return graph.trace.heartbeats?.includes(content.kind) === true;
   return commandsOf(graph, transfer).every((command) => command.isHeartbeat);
-}
-
-/** Matches the headers that are not shown: credentials, and those that say nothing about messages. */
-const routineHeader =
-  /^(host|connection|keep-alive|upgrade(-insecure-requests)?|origin|referer|user-agent|te|pragma|cache-control|transfer-encoding|(accept|content|sec)\b[\w-]*|cookie|[\w-]*(authorization|api-key))$/i;
-
-/**
- * Describes an HTTP message. Unlike `decodeHttp`, includes the request headers, because a header may contain the
- * cursor.
- */
-function describeHttp({ start, isRequest, headers, body }: NonNullable<Decoded['http']>): string {
-  const own = headers.filter(([name]) => isRequest && !routineHeader.test(name)).map((header) => header.join(': '));
-  const isChunked = headers.some(([name, value]) => /^transfer-encoding$/i.test(name) && /chunked/i.test(value));
-  const content = isChunked ? body.replace(/(^|\r\n)[\da-f]+\r\n/gi, '') : body;
-  return [start.replace(/^HTTP /, ''), own.length === 0 ? '' : `(${own.join(', ')})`, textOrSize(content)].join(' ');
-}
-
-/** Removes the size line with which a later chunk of a chunked HTTP body begins. */
-function withoutChunkSize(bytes: Uint8Array): Uint8Array {
-  const [line = ''] = /^[\da-f]+\r\n(?=.)/s.exec(Buffer.from(bytes.subarray(0, 12)).toString('latin1')) ?? [];
-  return bytes.subarray(line.length);
 }
 
 /**
@@ -108,14 +80,14 @@ function withoutChunkSize(bytes: Uint8Array): Uint8Array {
 function withoutBody(text: string, id: MessageId, { messages }: Messages): string {
   if (!text.includes(id)) return text;
   const { bytes } = defined(messages.get(id), 'a mentioned message');
-  const body = Buffer.from(bytes.subarray(id.length, maxDecodedCharacters)).toString();
+  const body = Buffer.from(bytes.subarray(id.length, maxBytes)).toString();
   const inJson = (form: string) => JSON.stringify(form).slice(1, -1);
   const inForm = new URLSearchParams({ '': body }).toString().slice('='.length);
   const forms = [body, inJson(body), inJson(inJson(body)), inForm, encodeURIComponent(body)].map((form) =>
     printable(form).replace(/ +/g, ' '),
   );
   const [before, ...rests] = text.split(id);
-  const cut = (rest: string) => rest.slice(Math.max(...forms.map((form) => commonPrefixLength(form, rest))));
+  const cut = (rest: string) => cutText(rest, Math.max(...forms.map((form) => commonPrefixLength(form, rest))));
   return [before, ...rests.map(cut)].join(id);
 }
 

@@ -11,6 +11,8 @@ import { type EntryOf, isPacketEntry, type PacketEntry, type TraceEntry } from '
 import { isTcpPacket } from '../../simulator/network/tcp-packet.ts';
 import { idFinder } from './mentions.ts';
 import { plainWritesOf } from './plain/plain-writes.ts';
+import { Conversation } from './traffic/conversation.ts';
+import type { Decoded } from './traffic/decoder.ts';
 import { tlsRecordLength } from './traffic/tls.ts';
 
 export interface Transfer {
@@ -20,6 +22,8 @@ export interface Transfer {
   readonly to: NodeId;
   /** A packet, or the bytes of a write. Compressed WebSocket messages and HTTP bodies are inflated. */
   content: AnyPacket | Uint8Array;
+  /** The messages of the connection's protocol in a write. Empty for a packet. */
+  decode: () => readonly Decoded[];
   /** The ids of the messages that occur in the content, in order. */
   ids: readonly MessageId[];
   /** True if the content has TLS records or data that tutti could not decompress, so that `ids` may be incomplete. */
@@ -76,7 +80,7 @@ export function transfersOf(
   const add = (index: number, content: Transfer['content'], connection?: string): Transfer => {
     const { node: from, other: to } = itemAt(entries, index);
     const isRequest = connection === undefined ? isClient(from) : openers.get(connection) === from;
-    const route = { from, to, connection, isRequest };
+    const route = { from, to, connection, isRequest, decode: () => [] };
     const transfer = { index, ...route, content, ids: idsIn(content), isUnreadable: false, reads: [], faults: [] };
     transfers.push(transfer);
     return transfer;
@@ -136,6 +140,21 @@ export function transfersOf(
     else if (isPacketEntry(entry) && !isTcpPacket(entry.detail)) onPacket(index, entry);
   }
   for (const write of [...streams.values()].flatMap(({ writes }) => writes)) join(write, idsIn);
+  return withDecoders(transfers, entries);
+}
+
+function withDecoders(transfers: readonly Transfer[], entries: readonly TraceEntry[]): readonly Transfer[] {
+  const conversations = new Map<string, Conversation>();
+  let nth = 0;
+  for (const [index, entry] of entries.entries()) {
+    const transfer = transfers[nth]?.index === index ? transfers[nth++] : undefined;
+    if (entry.what !== 'socket' || entry.name !== 'write') continue;
+    const { node, other, opening, detail } = entry;
+    if (opening !== undefined) conversations.set(detail.connection, Conversation.after(opening, node, other));
+    const conversation = getOrCreate(conversations, detail.connection, () => new Conversation());
+    const content = transfer?.content;
+    if (transfer && content instanceof Uint8Array) transfer.decode = conversation.add(node, () => content);
+  }
   return transfers;
 }
 

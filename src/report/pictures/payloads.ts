@@ -8,12 +8,12 @@ const dataFrames = [0x01, 0x02, 0x81, 0x82];
  * Shows bytes as they were on the wire or on disk, without decompressing them. Other values, except strings, become
  * JSON.
  */
-export function payloadOf(content: unknown): string | undefined {
+export function payloadOf(content: unknown, isWebSocket = false): string | undefined {
   if (typeof content === 'string') return content;
   if (!(content instanceof Uint8Array)) return JSON.stringify(content, toJson, 2);
-  const unmasked = dataFrames.includes(content[0] ?? 0) ? maskedPayloads(content).map(textOf) : [];
+  const unmasked = isWebSocket && dataFrames.includes(content[0] ?? 0) ? maskedPayloads(content).map(textOf) : [];
   if (unmasked.length === 0) return textOf(content);
-  return ['Unmasked, if these are WebSocket frames:', ...unmasked, '', 'On the wire:', textOf(content)].join('\n');
+  return ['Unmasked WebSocket frames:', ...unmasked, '', 'On the wire:', textOf(content)].join('\n');
 }
 
 /**

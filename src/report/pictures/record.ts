@@ -323,7 +323,7 @@ function payloadsOf(placed: readonly Placed[], maxLength: number): ReadonlyMap<D
   let room = maxLength;
   for (const draft of levels.flatMap((wanted) => drafts.filter(({ level }) => level === wanted))) {
     if (draft.content === undefined || draft.content === draft.label) continue;
-    const payload = room > 0 ? (payloadOf(draft.content) ?? '') : omittedPayload;
+    const payload = room > 0 ? (payloadOf(draft.content, draft.isWebSocket) ?? '') : omittedPayload;
     payloads.set(draft, payload);
     room -= payload.length;
   }

@@ -18,6 +18,7 @@ import type { Level, Row } from './diagram-data.ts';
  */
 export interface Draft extends Omit<Row, 'payload'> {
   readonly content?: unknown;
+  readonly isWebSocket?: boolean;
 }
 
 /** Labels are truncated to about three lines. The payload has the full content. */
@@ -102,6 +103,7 @@ export class Narrator {
       level: ids.length === 0 && isHeartbeat(this.#graph, transfer) ? 'all' : 'traffic',
       label: remark === '' ? text : `${text}  (${remark})`,
       content,
+      isWebSocket: transfer.decode().some(({ isWebSocket }) => isWebSocket),
       counterpart: readIndex,
       messageIds,
     };

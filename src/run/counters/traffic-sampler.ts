@@ -1,9 +1,10 @@
 /** Keeps a uniform sample of all packets, so that the report can describe the traffic of a run that does not finish. */
 import type { Secrets } from '../../base/secrets.ts';
 import type { AnyPacket, NodeId } from '../../contract/index.ts';
-import type { Simulator } from '../../simulator/index.ts';
+import type { Opening, Simulator } from '../../simulator/index.ts';
 import { isTcpPacket } from '../../simulator/network/tcp-packet.ts';
 import { mix32 } from '../../simulator/random/hash.ts';
+import { Openings } from '../openings.ts';
 
 export interface SampledPacket {
   readonly from: NodeId;
@@ -11,6 +12,8 @@ export interface SampledPacket {
   readonly atUs: number;
   /** The data of a TCP segment, or the kind of another packet. */
   readonly content: Uint8Array | string;
+  /** Set for a segment, unless it has the first bytes of its connection. */
+  readonly opening?: Opening | undefined;
   /**
    * A hash of the packet's ordinal, which decides whether it is sampled. Sampling every nth packet could always hit the
    * same step of a periodic exchange.
@@ -34,6 +37,7 @@ const maxPackets = 2_048;
 export class TrafficSampler {
   readonly #simulator: Simulator;
   #packets: SampledPacket[] = [];
+  readonly #openings = new Openings();
   #sentCount = 0;
   /** A power of two. */
   #weight = 1;
@@ -45,8 +49,14 @@ export class TrafficSampler {
   onSend(from: NodeId, to: NodeId, packet: AnyPacket): void {
     const hash = mix32(++this.#sentCount);
     const content = this.#isSampled(hash) ? contentOf(packet) : undefined;
+    let opening: Opening | undefined;
+    if (packet.kind === 'data' && isTcpPacket(packet) && 'bytes' in packet && packet.bytes instanceof Uint8Array) {
+      if (content !== undefined) opening = this.#openings.of(packet.connection, from);
+      if (packet.sequence === 0 && opening?.length === 0) opening = undefined;
+      this.#openings.add(packet.connection, from, packet.bytes);
+    }
     if (content === undefined) return;
-    this.#packets.push({ from, to, atUs: this.#simulator.nowUs, content, hash });
+    this.#packets.push({ from, to, atUs: this.#simulator.nowUs, content, opening, hash });
     if (this.#packets.length < maxPackets) return;
     this.#weight *= 2;
     this.#packets = this.#packets.filter((each) => this.#isSampled(each.hash));

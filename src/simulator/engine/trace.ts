@@ -159,9 +159,17 @@ interface DiskCompleted {
  */
 export type SocketCall =
   | Named<'socket', 'connect' | 'close' | 'eof', OnConnection>
-  | Named<'socket', 'write', OnConnection & { readonly bytes: Uint8Array }>
+  | (Named<'socket', 'write', OnConnection & { readonly bytes: Uint8Array }> & AfterGap)
   | Named<'socket', 'read', SocketRead>
   | Named<'socket', 'error', OnConnection & { readonly errno: string }>;
+
+/** The first writes on a connection, which decide its protocol. They are not masked, and are never shown. */
+export type Opening = readonly { readonly isOwn: boolean; readonly bytes: Uint8Array }[];
+
+interface AfterGap {
+  /** Set if the trace lacks the previous write on this connection. */
+  readonly opening?: Opening;
+}
 
 interface OnConnection {
   readonly connection: string;

@@ -113,3 +113,34 @@ describe('a message that leaves the disk', () => {
     expect(text).toMatch(/^server had c1-1 as bytes in data\/log from \S+ \(not synced\)$/m);
   });
 });
+
+describe('a connection whose first bytes decide no protocol', () => {
+  const clientWith = (frame: string, onData: string) => `const { user } = require('tutti/user');
+    const socket = require('net').connect(3000, 'server');
+    let last;
+    user.on('broadcast', ({ text }) => socket.write(Buffer.from(${frame}, 'latin1'), () => (last = text)));
+    socket.on('data', (data) => { ${onData} });`;
+  const keys = { operations: [{ at: '1s', client: 'c1', broadcast: 'general', size: '16B' }] };
+
+  it('shows a query to MySQL as bytes, although its length looks like a WebSocket close', () => {
+    const files = {
+      'client.cjs': clientWith(
+        String.raw`'\x88\0\0\0\x03' + ('INSERT ' + text).padEnd(135)`,
+        'user.acknowledged(last)',
+      ),
+      'server.cjs': `require('net').createServer((socket) =>
+        socket.on('data', () => socket.write(Buffer.of(7, 0, 0, 1, 0, 1, 0, 2, 0, 0, 0)))).listen(3000);`,
+    };
+    expect(failure(files, keys).text).toMatch(/c1 → server .*140 bytes \(c1-1\)/);
+  });
+
+  it('shows frames that end with a NUL as text', () => {
+    const deliver = String.raw`for (const frame of String(data).split('\0').slice(0, -1)) user.delivered('general', frame.split('\n\n')[1])`;
+    const files = {
+      'client.cjs': clientWith(String.raw`'SEND\ndestination:general\n\n' + text + '\0'`, deliver),
+      'server.cjs': `require('net').createServer((socket) =>
+        socket.on('data', (frame) => [1, 2].forEach(() => socket.write(frame)))).listen(3000);`,
+    };
+    expect(failure(files, keys).text).toMatch(/c1 → server .*SEND destination:general c1-1/);
+  });
+});

@@ -22,6 +22,24 @@ it('names a storm of requests and its growth, but not the ACKs between them', ()
   ]);
 });
 
+it('decodes a sample by the first bytes of its connection', () => {
+  const nodes = [undefined, { name: 'api' }, { name: 'redis' }];
+  const simulator = { nowUs: 1_000, nodes, counters: { firstFaultEvent: Number.POSITIVE_INFINITY } };
+  const sampler = new TrafficSampler(simulator as unknown as Simulator);
+  for (let nth = 0; nth < 5_000; nth++) {
+    const segment = (text: string) => ({
+      kind: 'data',
+      connection: '1.1',
+      sequence: nth * text.length,
+      bytes: Buffer.from(text),
+    });
+    sampler.onSend(1, 2, segment('*2\r\n$3\r\nGET\r\n$1\r\nk\r\n'));
+    sampler.onSend(2, 1, segment('-LOADING wait\r\n'));
+  }
+  const texts = frequentTrafficLines(sampler.sample()).map((line) => line.split('`')[1]);
+  expect(texts.sort()).toEqual(['GET k', 'error LOADING wait']);
+});
+
 it('a run that ends at its limit of events names its most frequent packets', () => {
   const prepared = inlineScenario('protocol: chat-server, workload: { broadcasts: 500 }, limits: { events: 1000 }');
   expect(runCase(prepared, caseOf(prepared.scenario)).notes[0]).toMatch(/^most frequent traffic: `[\w-]+` from /);

@@ -1,5 +1,5 @@
 /**
- * Decompresses the body of an HTTP/1 message (RFC 9112, section 6), and removes its chunk framing. The headers are
+ * Parses HTTP/1 messages (RFC 9112). Decompresses their bodies, and removes the chunk framing. The headers are
  * unchanged.
  */
 import { noBytes, type Range, type Replacement, type Section, type WrittenStream } from './section.ts';
@@ -15,35 +15,61 @@ interface Body {
   readonly end: number;
 }
 
+export interface Head {
+  /** `GET /chat` or `200 OK` */
+  readonly start: string;
+  readonly isRequest: boolean;
+  readonly headers: readonly (readonly [name: string, value: string])[];
+  /** In bytes, with the empty line. */
+  readonly length: number;
+  /** The value of a header in lower case, or an empty string. */
+  header(name: string): string;
+}
+
+/** Undefined unless the bytes, as Latin-1 text, begin with a complete head. */
+export function headOf(bytes: string): Head | undefined {
+  const [head, status, request, lines = ''] =
+    /^(?:HTTP\/1\.\d (\d{3}.*)|([A-Z]+ [^ \r\n]+) HTTP\/1\.\d)\r?\n((?:.+\r?\n)*)\r?\n/.exec(
+      bytes.slice(0, maxHeadBytes),
+    ) ?? [];
+  if (head === undefined) return undefined;
+  const headers = Array.from(
+    lines.matchAll(/^([^:\n]+):[ \t]*(.*)/gm),
+    ([, name = '', value = '']) => [name, value] as const,
+  );
+  const header = (name: string) =>
+    headers
+      .find(([each]) => each.toLowerCase() === name)?.[1]
+      .trim()
+      .toLowerCase() ?? '';
+  return { start: request ?? status ?? '', isRequest: request !== undefined, headers, length: head.length, header };
+}
+
 export function readHttpMessage(stream: WrittenStream, start: number): Section | undefined {
   const { bytes } = stream;
   if (!/^(HTTP\/1\.|[A-Z]+ (\/|http))/.test(bytes.toString('latin1', start, start + 16))) return undefined;
-  const headLength = bytes.subarray(start, start + maxHeadBytes).indexOf('\r\n\r\n');
-  const head = bytes.toString('latin1', start, start + headLength).toLowerCase();
-  if (!/^(\S+ \S+ )?http\/1\./.test(head)) return undefined;
-  const { chunks, end } = bodyOf(head, bytes, start + headLength + '\r\n\r\n'.length);
-  const declared = headerOf(head, 'content-encoding');
+  const headLength = bytes.subarray(start, start + maxHeadBytes).indexOf('\r\n\r\n') + '\r\n\r\n'.length;
+  const head = headOf(bytes.toString('latin1', start, start + headLength));
+  if (head === undefined) return undefined;
+  const { chunks, end } = bodyOf(head, bytes, start + head.length);
+  const declared = head.header('content-encoding');
   const encoding = compression.test(declared) ? declared : 'identity';
   return {
     end: Math.min(end, bytes.length),
     replacements: encoding === 'identity' && chunks.length <= 1 ? [] : inflateChunks(stream, encoding, chunks),
-    upgradesToWebSocket: headerOf(head, 'upgrade') === 'websocket',
+    upgradesToWebSocket: head.header('upgrade') === 'websocket',
   };
 }
 
-function headerOf(head: string, name: string): string {
-  return new RegExp(`\r\n${name}:(.*)`).exec(head)?.[1]?.trim() ?? '';
-}
-
-function bodyOf(head: string, bytes: Buffer, start: number): Body {
+function bodyOf(head: Head, bytes: Buffer, start: number): Body {
   const until = (end: number) => ({ chunks: [{ start, end }], end });
   // A response to HEAD has body headers but no body, so the next response follows immediately.
-  const lacksBody = /^http\S+ (1|204|304)/.test(head) || bytes.toString('latin1', start, start + 7) === 'HTTP/1.';
+  const lacksBody = /^(1|204|304)/.test(head.start) || bytes.toString('latin1', start, start + 7) === 'HTTP/1.';
   if (lacksBody) return until(start);
-  if (headerOf(head, 'transfer-encoding') === 'chunked') return chunkedBodyAt(bytes, start);
-  const length = headerOf(head, 'content-length');
+  if (head.header('transfer-encoding') === 'chunked') return chunkedBodyAt(bytes, start);
+  const length = head.header('content-length');
   if (/^\d+$/.test(length)) return until(start + Number(length));
-  return until(head.startsWith('http/') ? bytes.length : start);
+  return until(head.isRequest ? start : bytes.length);
 }
 
 function chunkedBodyAt(bytes: Buffer, start: number): Body {

@@ -1,12 +1,14 @@
 /**
- * Undoes permessage-deflate (RFC 7692): each message becomes one plain frame without a mask. The negotiated parameters
- * do not matter, because a reader with the largest window and context takeover can read all other settings.
+ * Parses WebSocket frames, and undoes permessage-deflate (RFC 7692): each message becomes one plain frame without a
+ * mask. A reader with the largest window and context takeover can read all negotiated settings.
  */
 import { itemAt } from '../../../base/lists.ts';
 import { noBytes, type Range, type Replacement, type Section, type WrittenStream } from './section.ts';
 
-const bits = { final: 0x80, compressed: 0x40, control: 0x08, opcode: 0x0f, masked: 0x80 };
-const opcodes = [0, 1, 2, 8, 9, 10];
+const bits = { final: 0x80, compressed: 0x40, control: 0x08, masked: 0x80 };
+export const opcodes = { continuation: 0, text: 1, binary: 2, close: 8, ping: 9, pong: 10 };
+const { continuation, text, binary, close, ping, pong } = opcodes;
+const validOpcodes = [continuation, text, binary, close, ping, pong];
 const maskBytes = 4;
 const windowBytes = 32_768;
 
@@ -16,6 +18,7 @@ const flushMarker = Buffer.from([0, 0, 0xff, 0xff]);
 /** A WebSocket frame. The `end` of the last frame may lie beyond the end of the stream. */
 interface Frame extends Range {
   readonly firstByte: number;
+  readonly opcode: number;
   readonly isMasked: boolean;
   readonly payloadStart: number;
 }
@@ -25,7 +28,8 @@ interface Frame extends Range {
  * long run lacks the handshake.
  */
 export function consistsOfFrames(bytes: Buffer): boolean {
-  return (bytes[0] ?? 0) > bits.final && framesFrom(bytes, 0).at(-1)?.end === bytes.length;
+  const isMessageStart = (bytes[0] ?? 0) > bits.final && frameAt(bytes, 0)?.opcode !== continuation;
+  return isMessageStart && framesFrom(bytes, 0).at(-1)?.end === bytes.length;
 }
 
 export function readFrames(stream: WrittenStream, start: number): Section | undefined {
@@ -56,25 +60,29 @@ function unmask(frame: Frame, bytes: Buffer): readonly Replacement[] {
   return frame.isMasked && start < end ? [{ start, end, plain: payloadOf(frame, bytes), isVerbatim: true }] : [];
 }
 
-function isCompressed({ firstByte }: Frame): boolean {
+export function isCompressed({ firstByte }: Frame): boolean {
   return (firstByte & bits.compressed) !== 0;
 }
 
 /** RFC 6455, section 5.2. */
+export function frameAt(bytes: Uint8Array, start: number): Frame | undefined {
+  if (start + 2 > bytes.length) return undefined;
+  const firstByte = itemAt(bytes, start);
+  const opcode = firstByte & ~(bits.final | bits.compressed);
+  if (!validOpcodes.includes(opcode)) return undefined;
+  const isMasked = (itemAt(bytes, start + 1) & bits.masked) !== 0;
+  const shortLength = itemAt(bytes, start + 1) & ~bits.masked;
+  const lengthEnd = start + 2 + ({ 126: 2, 127: 8 }[shortLength] ?? 0);
+  const longLength = bytes.subarray(start + 2, lengthEnd).reduce((sum, byte) => sum * 256 + byte, 0);
+  const payloadStart = lengthEnd + (isMasked ? maskBytes : 0);
+  const end = payloadStart + (shortLength < 126 ? shortLength : longLength);
+  return { start, end, firstByte, opcode, isMasked, payloadStart };
+}
+
 function framesFrom(bytes: Uint8Array, firstOffset: number): readonly Frame[] {
   const frames: Frame[] = [];
-  for (let start = firstOffset; start + 2 <= bytes.length;) {
-    const firstByte = itemAt(bytes, start);
-    if (!opcodes.includes(firstByte & ~(bits.final | bits.compressed))) break;
-    const isMasked = (itemAt(bytes, start + 1) & bits.masked) !== 0;
-    const shortLength = itemAt(bytes, start + 1) & ~bits.masked;
-    const lengthEnd = start + 2 + ({ 126: 2, 127: 8 }[shortLength] ?? 0);
-    const longLength = bytes.subarray(start + 2, lengthEnd).reduce((sum, byte) => sum * 256 + byte, 0);
-    const payloadStart = lengthEnd + (isMasked ? maskBytes : 0);
-    const end = payloadStart + (shortLength < 126 ? shortLength : longLength);
-    frames.push({ start, end, firstByte, isMasked, payloadStart });
-    start = end;
-  }
+  for (let frame = frameAt(bytes, firstOffset); frame !== undefined; frame = frameAt(bytes, frame.end))
+    frames.push(frame);
   return frames;
 }
 
@@ -99,12 +107,12 @@ function inflateMessages({ bytes, inflater }: WrittenStream, frames: readonly Fr
     if (content === undefined) return fragments.map(unreadable);
     const earlier = fragments.slice(0, -1).map((fragment) => ({ ...fragment, plain: noBytes, isFragment: true }));
     const isVerbatim = fragments.length === 1 && !isCompressed(first);
-    return [...earlier, { ...frame, isVerbatim, plain: plainFrame(first.firstByte & bits.opcode, content) }];
+    return [...earlier, { ...frame, isVerbatim, plain: plainFrame(first.opcode, content) }];
   });
   return [...replacements, ...pending.map(unreadable)];
 }
 
-function payloadOf({ isMasked, payloadStart, end }: Frame, bytes: Uint8Array): Uint8Array {
+export function payloadOf({ isMasked, payloadStart, end }: Frame, bytes: Uint8Array): Uint8Array {
   const payload = bytes.subarray(payloadStart, end);
   if (!isMasked) return payload;
   return payload.map((byte, nth) => byte ^ itemAt(bytes, payloadStart - maskBytes + (nth % maskBytes)));

@@ -1,11 +1,10 @@
 /** The frames of AMQP 0-9-1, with RabbitMQ's extensions: https://www.rabbitmq.com/amqp-0-9-1-reference */
-import { type Decoded, type Decoder, integerAt, isText, textOrSize } from './decoder.ts';
+import { type Decoder, integerAt, type Protocol, textOrSize } from './decoder.ts';
 
 const protocolHeader = 'AMQP\0\0\x09\x01';
-const frameTypes = { method: 1, contentHeader: 2, body: 3, heartbeat: 8 };
+const frameTypes = { method: 1, body: 3, heartbeat: 8 };
 const frameHeaderBytes = 7;
 const frameEnd = '\xce';
-const maxFrameBytes = 1 << 20;
 
 /** Classes and their methods by id. The reply to a method has the next id, and the suffix `-ok`. */
 const classes: Readonly<Record<number, readonly [string, Readonly<Record<number, string>>]>> = {
@@ -42,6 +41,7 @@ const shortStringAt = (fields: string, offset: number) =>
   fields.slice(offset + 1, offset + 1 + fields.charCodeAt(offset));
 /** Reads the string that follows the first field, which is two bytes: reserved, or a reply code. */
 const firstString = (fields: string) => shortStringAt(fields, 2);
+const replyOf = (fields: string) => `${integerAt(fields, 0, 2)} ${firstString(fields)}`;
 /** Returns a formatter for a delivery tag and the names of the flag bits that are set after it. */
 const tagWith =
   (...bits: readonly string[]) =>
@@ -49,14 +49,15 @@ const tagWith =
     [`#${integerAt(fields, 0, 8)}`, ...bits.filter((_, nth) => (fields.charCodeAt(8) >> nth) & 1)].join(' ');
 
 const details: Readonly<Record<string, (fields: string) => string>> = {
-  'connection.close': firstString,
-  'channel.close': firstString,
+  'connection.close': replyOf,
+  'connection.blocked': (fields) => shortStringAt(fields, 0),
+  'channel.close': replyOf,
   'exchange.declare': firstString,
   'queue.declare': firstString,
   'queue.bind': firstString,
   'basic.consume': firstString,
   'basic.get': firstString,
-  'basic.return': firstString,
+  'basic.return': replyOf,
   'basic.publish': (fields) => `${firstString(fields)} ${shortStringAt(fields, 3 + fields.charCodeAt(2))}`,
   'basic.deliver': (fields) => tagWith('redelivered')(fields.slice(1 + fields.charCodeAt(0))),
   'basic.get-ok': tagWith('redelivered'),
@@ -65,27 +66,31 @@ const details: Readonly<Record<string, (fields: string) => string>> = {
   'basic.nack': tagWith('multiple', 'requeue'),
 };
 
-export const decodeAmqp: Decoder = (bytes) => {
-  if (bytes.startsWith(protocolHeader)) return { text: 'AMQP 0-9-1', length: protocolHeader.length };
-  const type = bytes.charCodeAt(0);
-  const end = frameHeaderBytes + integerAt(bytes, 3, 4);
-  const payload = bytes.slice(frameHeaderBytes, end);
-  const isCutOff = type === frameTypes.body && end >= bytes.length && end <= maxFrameBytes;
-  if (bytes[end] !== frameEnd && !(isCutOff && payload !== '' && isText(payload))) return undefined;
-  const frame = decodeFrame(type, payload);
-  return frame && { ...frame, length: end + frameEnd.length };
+export const amqp: Protocol = (bytes) => (bytes.startsWith(protocolHeader) ? decoder : undefined);
+
+const decoder: Decoder = {
+  lengthOf(bytes) {
+    if (bytes.startsWith('A')) return protocolHeader.length;
+    const end = frameHeaderBytes + integerAt(bytes, 3, 4);
+    const isValid = bytes.charCodeAt(0) <= frameTypes.heartbeat && (bytes[end] ?? frameEnd) === frameEnd;
+    return isValid ? end + frameEnd.length : undefined;
+  },
+  describe(frame, isClient) {
+    // A server sends a protocol header only to reject the version of the client.
+    if (frame.startsWith('A')) return { text: isClient ? 'AMQP 0-9-1' : 'refuses this version of AMQP' };
+    const type = frame.charCodeAt(0);
+    const payload = frame.slice(frameHeaderBytes, frameHeaderBytes + integerAt(frame, 3, 4));
+    if (type === frameTypes.heartbeat) return { text: 'heartbeat', isHeartbeat: true };
+    if (type === frameTypes.body) return { text: textOrSize(payload) };
+    return { text: type === frameTypes.method ? describeMethod(payload) : '' };
+  },
 };
 
-function decodeFrame(type: number, payload: string): Omit<Decoded, 'length'> | undefined {
-  if (type === frameTypes.heartbeat) return { text: 'heartbeat', isHeartbeat: true };
-  if (type === frameTypes.contentHeader) return { text: '' };
-  if (type === frameTypes.body) return { text: textOrSize(payload) };
-  const [className, methods] = classes[integerAt(payload, 0, 2)] ?? [];
-  if (type !== frameTypes.method || methods === undefined) return undefined;
+function describeMethod(payload: string): string {
+  const classId = integerAt(payload, 0, 2);
+  const [className = classId, methods = {}] = classes[classId] ?? [];
   const id = integerAt(payload, 2, 2);
-  const method = methods[id] ?? (methods[id - 1] && `${methods[id - 1]}-ok`);
-  if (method === undefined) return undefined;
-  const name = `${className}.${method}`;
-  const fields = payload.slice(4);
-  return { text: `${name} ${details[name]?.(fields) ?? ''}`.trimEnd() };
+  const name = `${className}.${methods[id] ?? (methods[id - 1] ? `${methods[id - 1]}-ok` : id)}`;
+  const detail = details[name]?.(payload.slice(4));
+  return detail ? `${name} ${detail}` : name;
 }

@@ -1,50 +1,87 @@
-/** A decoder describes one protocol's messages in TCP segments. It sees bytes as Latin-1 text, one character each. */
+/** A decoder describes the messages of one protocol on one connection. It sees bytes as Latin-1 text, one character each. */
+import { shorten } from '../../../base/cut.ts';
+import { printable } from '../../../base/escape.ts';
 
-/** One decoded protocol message. `text` is for display only; code should use the other fields. */
+/** One decoded message. `text` is for display only, and is still Latin-1. Code should use the other fields. */
 export interface Decoded {
   /** Empty for a message that should not be shown. */
   readonly text: string;
   /** Set if `text` leaves out the end of a statement, so that its parameters fit into one line of a trace. */
   readonly wholeText?: string;
-  /** The message's length in bytes. It may extend into later segments. */
-  readonly length: number;
+  /** Whether the protocol defines this message as a heartbeat, or as the answer to one. */
   readonly isHeartbeat?: boolean;
-  readonly http?: HttpMessage;
-  /** The messages of another protocol within this one. */
-  readonly inner?: readonly Decoded[];
+  /** Whether these are bytes that no protocol has decoded. */
+  readonly isPlain?: boolean;
+  /** Whether the connection has been upgraded to WebSocket before this write. */
+  readonly isWebSocket?: boolean;
+  /** The start of an HTTP message, such as `GET /chat` or `200 OK`. */
+  readonly http?: string;
 }
 
-interface HttpMessage {
-  /** `GET /chat` or `HTTP 200 OK` */
-  readonly start: string;
-  readonly isRequest: boolean;
-  readonly headers: readonly (readonly [name: string, value: string])[];
-  readonly body: string;
+export interface Decoder {
+  readonly isWebSocket?: true;
+  /**
+   * The length of the first message, which may extend past the bytes. NaN if that takes more bytes to tell, and
+   * undefined if the bytes begin with no valid message.
+   */
+  lengthOf(bytes: string, isClient: boolean): number | undefined;
+  /** Gets each message once, in order. A message of more than `maxBytes` may lack its end. */
+  describe(message: string, isClient: boolean): Decoded | Upgrade | Tunneled;
 }
 
-/** Decodes the first message in the bytes. Returns undefined if the bytes belong to another protocol. */
-export type Decoder = (bytes: string) => Decoded | undefined;
+interface Upgrade extends Decoded {
+  /** Decodes both directions after this message. */
+  readonly next: Decoder;
+}
 
-const controlCharacters = /[^\t\n\r -\xff]+/;
+interface Tunneled {
+  /** Bytes of a stream that runs within this protocol, such as MQTT within WebSocket. */
+  readonly inner: string;
+}
 
+/** Returns a decoder if a connection of this protocol begins with these bytes. */
+export type Protocol = (firstBytes: string) => Decoder | undefined;
+
+/** The number of bytes of one message or value that are shown at most. */
+export const maxBytes = 4_096;
+
+export function describePlain(bytes: string): Decoded {
+  const size = bytes.length === 1 ? '1 byte' : `${bytes.length} bytes`;
+  return isText(bytes) ? { text: startOf(bytes), isPlain: true } : { text: size };
+}
+
+export const plain: Decoder = { lengthOf: ({ length }) => length, describe: describePlain };
+
+/** Text may have NULs, such as the one that ends a STOMP frame. A binary number consists mostly of those. */
 export function isText(bytes: string): boolean {
-  return !controlCharacters.test(bytes);
-}
-
-/**
- * Guesses from its words whether a payload is an application-level heartbeat. Engine.IO sends its heartbeats and its
- * upgrade packet as a single digit.
- */
-export function soundsLikeHeartbeat(payload: string): boolean {
-  return /^(?=.{0,32}$)(.*(p[io]ng|probe|heartbeat)|[235]?$)/is.test(payload.trim());
-}
-
-export function joinTexts(messages: readonly Decoded[]): string {
-  return messages.flatMap(({ text }) => text || []).join('; ');
+  const start = bytes.slice(0, maxBytes);
+  return !/[^\0\t\n\r -\xff]/.test(start) && 2 * (start.split('\0').length - 1) < Math.max(1, start.length);
 }
 
 export function textOrSize(bytes: string): string {
-  return isText(bytes) ? bytes : `<${bytes.length} bytes>`;
+  return isText(bytes) ? startOf(bytes) : `<${bytes.length} bytes>`;
+}
+
+/** The rest of a UTF-8 character at the start of the bytes, or the beginning of one at their end. */
+const halfCharacter = /^[\x80-\xbf]{1,3}|(?:[\xc2-\xf4]|[\xe0-\xf4][\x80-\xbf]|[\xf0-\xf4][\x80-\xbf]{2})$/g;
+
+export function startOf(bytes: string): string {
+  return bytes.slice(0, maxBytes).replace(halfCharacter, latin1Of(Buffer.from('…')));
+}
+
+/** Turns a decoder's text into one printable line. */
+export function toLine(text: string, maxLength: number): string {
+  const line = printable(Buffer.from(startOf(text), 'latin1').toString());
+  return shorten(line.replace(/ +/g, ' ').trim(), maxLength);
+}
+
+/** Like `toLine`, but the result is Latin-1 again, as a part of a decoder's text must be. */
+export function abbreviate(text: string, maxLength: number): string {
+  return latin1Of(Buffer.from(toLine(text, maxLength)));
+}
+
+export function latin1Of({ buffer, byteOffset, length }: Uint8Array): string {
+  return Buffer.from(buffer, byteOffset, length).toString('latin1');
 }
 
 /** Reads an unsigned big-endian integer. Returns NaN if it extends past the end of the bytes, or the offset is NaN. */
@@ -55,7 +92,12 @@ export function integerAt(bytes: string, offset: number, size: number): number {
   return value;
 }
 
-export function shorten(text: string, maxCharacters: number, ellipsis = '...'): string {
-  const line = text.replace(/[ \t\r\n]+/g, ' ').replace(/^ | $/g, '');
-  return line.length <= maxCharacters ? line : line.slice(0, maxCharacters - ellipsis.length) + ellipsis;
+/** Reads an integer with seven bits per byte, least significant first. Its value is NaN if the bytes end within it. */
+export function varintAt(bytes: string, offset: number): { readonly value: number; readonly end: number } {
+  let value = 0;
+  for (let end = offset; ; end++) {
+    const byte = bytes.charCodeAt(end);
+    value += (byte % 128) * 128 ** (end - offset);
+    if (!(byte >= 128)) return { value, end: end + 1 };
+  }
 }

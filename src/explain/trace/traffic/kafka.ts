@@ -1,8 +1,5 @@
-/**
- * The requests of Kafka: https://kafka.apache.org/protocol. A response does not name its request, so only the response
- * to Produce is recognized, by its shape.
- */
-import { type Decoder, integerAt } from './decoder.ts';
+/** The requests of Kafka, and the error codes in their responses: https://kafka.apache.org/protocol */
+import { integerAt, type Protocol, textOrSize, varintAt } from './decoder.ts';
 
 /** The request names, indexed by API key. */
 const requests = `Produce Fetch ListOffsets Metadata LeaderAndIsr StopReplica UpdateMetadata ControlledShutdown
@@ -19,87 +16,202 @@ const requests = `Produce Fetch ListOffsets Metadata LeaderAndIsr StopReplica Up
   AssignReplicasToDirs ListConfigResources DescribeTopicPartitions ShareGroupHeartbeat ShareGroupDescribe ShareFetch
   ShareAcknowledge`.split(/\s+/);
 
-/** The errors that faults cause in a response to Produce. */
-const errors = new Map([
-  [3, 'UNKNOWN_TOPIC_OR_PARTITION'],
-  [5, 'LEADER_NOT_AVAILABLE'],
-  [6, 'NOT_LEADER_OR_FOLLOWER'],
-  [7, 'REQUEST_TIMED_OUT'],
-  [10, 'MESSAGE_TOO_LARGE'],
-  [19, 'NOT_ENOUGH_REPLICAS'],
-  [20, 'NOT_ENOUGH_REPLICAS_AFTER_APPEND'],
-  [45, 'OUT_OF_ORDER_SEQUENCE_NUMBER'],
-  [46, 'DUPLICATE_SEQUENCE_NUMBER'],
-  [47, 'INVALID_PRODUCER_EPOCH'],
-  [56, 'KAFKA_STORAGE_ERROR'],
-  [59, 'UNKNOWN_PRODUCER_ID'],
-]);
+/** The names of the error codes from 1 on. Higher codes are shown as numbers. */
+const errors = `OFFSET_OUT_OF_RANGE CORRUPT_MESSAGE UNKNOWN_TOPIC_OR_PARTITION INVALID_FETCH_SIZE LEADER_NOT_AVAILABLE
+  NOT_LEADER_OR_FOLLOWER REQUEST_TIMED_OUT BROKER_NOT_AVAILABLE REPLICA_NOT_AVAILABLE MESSAGE_TOO_LARGE
+  STALE_CONTROLLER_EPOCH OFFSET_METADATA_TOO_LARGE NETWORK_EXCEPTION COORDINATOR_LOAD_IN_PROGRESS
+  COORDINATOR_NOT_AVAILABLE NOT_COORDINATOR INVALID_TOPIC_EXCEPTION RECORD_LIST_TOO_LARGE NOT_ENOUGH_REPLICAS
+  NOT_ENOUGH_REPLICAS_AFTER_APPEND INVALID_REQUIRED_ACKS ILLEGAL_GENERATION INCONSISTENT_GROUP_PROTOCOL INVALID_GROUP_ID
+  UNKNOWN_MEMBER_ID INVALID_SESSION_TIMEOUT REBALANCE_IN_PROGRESS INVALID_COMMIT_OFFSET_SIZE TOPIC_AUTHORIZATION_FAILED
+  GROUP_AUTHORIZATION_FAILED CLUSTER_AUTHORIZATION_FAILED INVALID_TIMESTAMP UNSUPPORTED_SASL_MECHANISM
+  ILLEGAL_SASL_STATE UNSUPPORTED_VERSION TOPIC_ALREADY_EXISTS INVALID_PARTITIONS INVALID_REPLICATION_FACTOR
+  INVALID_REPLICA_ASSIGNMENT INVALID_CONFIG NOT_CONTROLLER INVALID_REQUEST UNSUPPORTED_FOR_MESSAGE_FORMAT
+  POLICY_VIOLATION OUT_OF_ORDER_SEQUENCE_NUMBER DUPLICATE_SEQUENCE_NUMBER INVALID_PRODUCER_EPOCH INVALID_TXN_STATE
+  INVALID_PRODUCER_ID_MAPPING INVALID_TRANSACTION_TIMEOUT CONCURRENT_TRANSACTIONS TRANSACTION_COORDINATOR_FENCED
+  TRANSACTIONAL_ID_AUTHORIZATION_FAILED SECURITY_DISABLED OPERATION_NOT_ATTEMPTED KAFKA_STORAGE_ERROR LOG_DIR_NOT_FOUND
+  SASL_AUTHENTICATION_FAILED UNKNOWN_PRODUCER_ID`.split(/\s+/);
+
+/**
+ * For each response: the first version with compact lengths and tagged fields, and its fields up to the last error code.
+ * A number skips so many bytes, and `[ … ]` is an array of structures. `s` is a string, `b` bytes, and `i` an array of
+ * 32-bit integers. `error`, `topic`, `partition` and `offset` are shown. `@3` or `@0-9` gives the versions of a field.
+ */
+const responses: Readonly<Record<string, readonly [number, string]>> = {
+  Produce: [9, '[ topic@0-12 16@13 [ partition error offset 8@2 8@5 [@8 4 s ] s@8 ] ]'],
+  Fetch: [12, '4@1 error@7 4@7 [ s@0-12 16@13 [ 4 error 8 8@4 8@5 [@4 16 ] 4@11 b ] ]'],
+  ListOffsets: [6, '4@2 [ s [ 4 error [@0-0 8 ] 16@1 4@4 ] ]'],
+  Metadata: [9, '4@3 [ 4 s 4 s@1 ] s@2 4@1 [ error s 16@10 1@1 [ error 8 4@7 i i i@5 ] 4@8 ] error@13'],
+  OffsetCommit: [8, '4@3 [ s@0-9 16@10 [ 4 error ] ]'],
+  OffsetFetch: [6, '4@3 [@0-7 s [ 12 4@5 s error ] ] error@2-7 [@8 s [ s@0-9 16@10 [ 16 s error ] ] error ]'],
+  FindCoordinator: [3, '4@1 error@0-3 [@4 s 4 s 4 error s ]'],
+  JoinGroup: [6, '4@2 error'],
+  Heartbeat: [4, '4@1 error'],
+  LeaveGroup: [4, '4@1 error [@3 s s error ]'],
+  SyncGroup: [4, '4@1 error'],
+  SaslHandshake: [Number.POSITIVE_INFINITY, 'error'],
+  // The header of this response never has tagged fields.
+  ApiVersions: [Number.POSITIVE_INFINITY, 'error'],
+  InitProducerId: [2, '4 error'],
+  AddOffsetsToTxn: [3, '4 error'],
+  EndTxn: [3, '4 error'],
+  SaslAuthenticate: [2, 'error'],
+  ConsumerGroupHeartbeat: [0, '4 error'],
+};
 
 /** The default of Kafka's `socket.request.max.bytes`. */
 const maxMessageBytes = 100 << 20;
 const maxVersion = 20;
-/** From this version on, Produce has compact strings and tagged fields. */
-const firstFlexibleVersion = 9;
-const acksNames = new Map([
-  [0, '0'],
-  [1, '1'],
-  [0xffff, 'all'],
-]);
+const allReplicas = 0xffff;
 
-export const decodeKafka: Decoder = (bytes) => {
-  const length = 4 + integerAt(bytes, 0, 4);
-  if (!(length <= maxMessageBytes)) return undefined;
-  const message = bytes.slice(4, length);
-  const text = describeProduceResponse(message) ?? describeRequest(message);
-  return text === undefined
-    ? undefined
-    : { text, length, isHeartbeat: requests[integerAt(message, 0, 2)]?.endsWith('Heartbeat') === true };
+interface Request {
+  readonly name: string;
+  readonly version: number;
+}
+
+/** The first request must have a client id, which clients send by default. Any few small numbers look like a header. */
+export const kafka: Protocol = (firstBytes) => {
+  const idLength = integerAt(firstBytes, 12, 2);
+  const clientId = firstBytes.slice(14, 14 + idLength);
+  const hasClientId = clientId.length === idLength && /^[ -~]+$/.test(clientId);
+  const length = lengthOf(firstBytes) ?? 0;
+  if (!hasClientId || length < 14 + idLength || requestOf(firstBytes) === undefined) return undefined;
+  /** By correlation id. A response does not name its request. */
+  const open = new Map<number, Request>();
+  return {
+    lengthOf,
+    describe(message, isClient) {
+      const id = integerAt(message, isClient ? 8 : 4, 4);
+      const request = isClient ? requestOf(message) : open.get(id);
+      if (request === undefined) return { text: `${message.length} bytes` };
+      const isHeartbeat = request.name.endsWith('Heartbeat');
+      if (isClient) {
+        open.set(id, request);
+        return {
+          text: request.name === 'Produce' ? `Produce acks=${acksOf(message, request)}` : request.name,
+          isHeartbeat,
+        };
+      }
+      open.delete(id);
+      const outcome = outcomeOf(message, request);
+      return {
+        text: [request.name, 'response', ...outcome].join(' '),
+        isHeartbeat: isHeartbeat && outcome.length === 0,
+      };
+    },
+  };
 };
 
-/**
- * Recognizes a request only if it has a client id, which clients send by default. Without one, any few small numbers
- * would look like a header.
- */
-function describeRequest(message: string): string | undefined {
-  const name = requests[integerAt(message, 0, 2)];
-  const version = integerAt(message, 2, 2);
-  const clientId = nameAt(message, 10, integerAt(message, 8, 2));
-  if (version > maxVersion || clientId === undefined) return undefined;
-  if (name !== 'Produce') return name;
-  const acks = acksNames.get(acksOf(message.slice(10 + clientId.length), version));
-  return acks && `Produce acks=${acks}`;
+function lengthOf(bytes: string): number | undefined {
+  const length = integerAt(bytes, 0, 4);
+  return length > maxMessageBytes ? undefined : 4 + length;
 }
 
-/**
- * Reads the `acks` field, which follows the transactional id. Returns NaN if that id is an empty string, because many
- * responses would otherwise be mistaken for Produce requests.
- */
-function acksOf(body: string, version: number): number {
-  if (version < 3) return Number.NaN;
-  if (version >= firstFlexibleVersion) return integerAt(body, 2 + Math.max(0, body.charCodeAt(1) - 1), 2);
-  const idLength = integerAt(body, 0, 2);
-  return idLength === 0 ? Number.NaN : integerAt(body, idLength === 0xffff ? 2 : 2 + idLength, 2);
+function requestOf(message: string): Request | undefined {
+  const name = requests[integerAt(message, 4, 2)];
+  const version = integerAt(message, 6, 2);
+  return name !== undefined && version <= maxVersion ? { name, version } : undefined;
 }
 
-/**
- * Describes a Produce response (versions 5 to 12) for one partition. Responses to other requests can begin the same
- * way, but have fewer bytes after the topic.
- */
-function describeProduceResponse(message: string): string | undefined {
-  const isFlexible = message.startsWith('\0\x02', 4);
-  const oneItem = isFlexible ? '\x02' : '\0\0\0\x01';
-  const topicAt = isFlexible ? 7 : 10;
-  const topicLength = isFlexible ? message.charCodeAt(6) - 1 : integerAt(message, 8, 2);
-  const topic = isFlexible || message.startsWith(oneItem, 4) ? nameAt(message, topicAt, topicLength) : undefined;
-  if (topic === undefined || !message.startsWith(oneItem, topicAt + topicLength)) return undefined;
-  const partition = message.slice(topicAt + topicLength + oneItem.length);
-  if (partition.length < 34) return undefined;
-  const error = integerAt(partition, 4, 2);
-  const outcome = error === 0 ? `offset ${integerAt(partition, 6, 8)}` : `error ${errors.get(error) ?? error}`;
-  return `Produce response ${topic}-${integerAt(partition, 0, 4)} ${outcome}`;
+/** `acks` follows the client id and the transactional id. */
+function acksOf(message: string, request: Request): string {
+  const header = new Reader(message, 12, false);
+  header.sized(2);
+  const body = new Reader(message, header.offset, isFlexible(request));
+  body.skipTaggedFields();
+  if (request.version >= 3) body.sized(2);
+  const acks = body.integer(2);
+  return acks === allReplicas ? 'all' : `${acks}`;
 }
 
-function nameAt(bytes: string, offset: number, length: number): string | undefined {
-  const name = bytes.slice(offset, offset + length);
-  return name.length === length && /^[ -~]+$/.test(name) ? name : undefined;
+function isFlexible({ name, version }: Request): boolean {
+  return version >= (responses[name]?.[0] ?? 0);
+}
+
+/** The errors in a response. For Produce, also the partitions and their offsets. */
+function outcomeOf(message: string, request: Request): readonly string[] {
+  const fields = responses[request.name]?.[1].split(' ');
+  if (fields === undefined) return ['(result not decoded)'];
+  const reader = new Reader(message, 8, isFlexible(request));
+  const words: string[] = [];
+  let topic = '';
+  /** Reads one structure, or only passes its fields if it is absent. Returns the index of its `]`. */
+  const readStructure = (firstIndex: number, isPresent: boolean): number => {
+    let index = firstIndex;
+    for (; index < fields.length && fields[index] !== ']'; index++) {
+      const [type = '', from = 0, to = maxVersion] = fields[index]?.split(/[@-]/) ?? [];
+      const isRead = isPresent && !reader.isAtEnd && Number(from) <= request.version && request.version <= Number(to);
+      if (isRead) readField(type, index);
+      if (type === '[') index = readStructure(index + 1, false);
+    }
+    return index;
+  };
+  const readField = (type: string, index: number): void => {
+    if (type === '[') {
+      for (let count = reader.length(4); count > 0 && !reader.isAtEnd; count--) {
+        readStructure(index + 1, true);
+        reader.skipTaggedFields();
+      }
+    } else if (type === 'error') {
+      const code = reader.integer(2);
+      if (code > 0) words.push(`error ${errors[code - 1] ?? (code << 16) >> 16}`);
+    } else if (type === 'offset') {
+      const offset = reader.integer(8);
+      if (!words.at(-1)?.startsWith('error')) words.push(`offset ${offset}`);
+    } else if (type === 'topic') topic = textOrSize(reader.sized(2));
+    else if (type === 'partition') words.push(`${topic || 'partition'}-${reader.integer(4)}`);
+    else if (type === 's' || type === 'b') reader.sized(type === 's' ? 2 : 4);
+    else reader.take(type === 'i' ? 4 * reader.length(4) : Number(type));
+  };
+  reader.skipTaggedFields();
+  readStructure(0, true);
+  return request.name === 'Produce' ? words : [...new Set(words)];
+}
+
+class Reader {
+  offset: number;
+  readonly #bytes: string;
+  readonly #isFlexible: boolean;
+
+  constructor(bytes: string, offset: number, isFlexible: boolean) {
+    this.offset = offset;
+    this.#bytes = bytes;
+    this.#isFlexible = isFlexible;
+  }
+
+  get isAtEnd(): boolean {
+    return !(this.offset < this.#bytes.length);
+  }
+
+  take(size: number): string {
+    this.offset += size;
+    return this.#bytes.slice(this.offset - size, this.offset);
+  }
+
+  integer(size: number): number {
+    return integerAt(this.take(size), 0, size);
+  }
+
+  /** The length of a string or an array, which is 0 for null. It has `size` bytes unless it is compact. */
+  length(size: number): number {
+    const length = this.#isFlexible ? this.#varint() - 1 : this.integer(size);
+    return length >= 0 && length < 256 ** size - 1 ? length : 0;
+  }
+
+  sized(size: number): string {
+    return this.take(this.length(size));
+  }
+
+  skipTaggedFields(): void {
+    for (let count = this.#isFlexible ? this.#varint() : 0; count > 0 && !this.isAtEnd; count--) {
+      this.#varint();
+      this.take(this.#varint());
+    }
+  }
+
+  #varint(): number {
+    if (this.isAtEnd) return 0;
+    const { value, end } = varintAt(this.#bytes, this.offset);
+    this.offset = end;
+    return value;
+  }
 }

@@ -1,47 +1,85 @@
 /** The wire protocol of MongoDB: https://www.mongodb.com/docs/manual/reference/mongodb-wire-protocol */
-import { type Decoder, isText } from './decoder.ts';
+import { type Decoder, type Protocol, textOrSize } from './decoder.ts';
 
 const headerBytes = 16;
 /** MongoDB's `maxMessageSizeBytes`. */
 const maxMessageBytes = 48_000_000;
 const opcodes = { reply: 1, query: 2004, compressed: 2012, message: 2013 };
 const documentSequence = '\x01';
-const bsonString = '\x02';
 
-export const decodeMongodb: Decoder = (bytes) => {
-  const length = int32At(bytes, 0);
-  if (!(length > headerBytes && length <= maxMessageBytes)) return undefined;
-  const opcode = int32At(bytes, 12);
-  if (opcode === opcodes.compressed) return { text: 'a compressed MongoDB message', length };
-  const document = documentOf(opcode, bytes.slice(headerBytes, length));
-  const [, type, name, value = ''] = /^.{4}([^ -\xff])([A-Za-z_$][\w$]*)\0(.*)/s.exec(document) ?? [];
-  if (name === undefined || int32At(document, 0) > length) return undefined;
-  const isReply = int32At(bytes, 8) !== 0;
-  if (isReply) return { text: describeReply(name, document), length };
-  // The first field names the command, and its value is the collection.
-  return { text: type === bsonString ? `${name} ${stringOf(value)}` : name, length };
+/** The first message is a request, so it answers no other. */
+export const mongodb: Protocol = (bytes) =>
+  int32At(bytes, 8) === 0 && int32At(bytes, 12) > opcodes.reply && decoder.lengthOf(bytes, true) ? decoder : undefined;
+
+const decoder: Decoder = {
+  lengthOf(bytes) {
+    if (bytes.length < headerBytes) return Number.NaN;
+    const length = int32At(bytes, 0);
+    const hasOpcode = [opcodes.reply, opcodes.query, opcodes.compressed, opcodes.message].includes(int32At(bytes, 12));
+    return hasOpcode && length > headerBytes && length <= maxMessageBytes ? length : undefined;
+  },
+  describe(message, isClient) {
+    const opcode = int32At(message, 12);
+    if (opcode === opcodes.compressed) return { text: 'a compressed MongoDB message' };
+    const fields = fieldsOf(documentOf(opcode, message.slice(headerBytes)));
+    if (!isClient) return { text: describeReply(fields) };
+    // The first field names the command, and its value is the collection.
+    const [[name, value] = ['a MongoDB command']] = fields;
+    return { text: value?.type === types.string ? `${textOrSize(name)} ${stringOf(value)}` : textOrSize(name) };
+  },
 };
 
 /** The command or the reply, in BSON. Drivers use the older opcodes only for their first `hello`. */
 function documentOf(opcode: number, body: string): string {
-  if (opcode === opcodes.reply) return int32At(body, 20) === body.length - 20 ? body.slice(20) : '';
+  if (opcode === opcodes.reply) return body.slice(20);
   if (opcode === opcodes.query) return body.slice(body.indexOf('\0', 4) + 1 + 8);
-  if (opcode !== opcodes.message) return '';
-  const sections = body.slice(4);
-  return sections.slice(sections.startsWith(documentSequence) ? 2 + int32At(sections, 1) : 1);
+  let sections = body.slice(4);
+  while (sections.startsWith(documentSequence)) sections = sections.slice(1 + (int32At(sections, 1) || 0));
+  return sections.slice(1);
 }
 
-/** A reply with a cursor is never an error: an `errmsg` field in it belongs to the application's documents. */
-function describeReply(firstField: string, document: string): string {
-  if (firstField === 'cursor') return 'reply with a cursor';
-  const field = `${bsonString}errmsg\0`;
-  const offset = document.indexOf(field);
-  return offset < 0 ? 'reply ok' : `error ${stringOf(document.slice(offset + field.length))}`;
+/** A write can fail although its command has `ok: 1`. */
+function describeReply(fields: ReadonlyMap<string, Value>): string {
+  const writeError = fieldsOf(fields.get('writeErrors')?.bytes ?? '').get('0');
+  const concernError = fields.get('writeConcernError');
+  const messageOf = (error: ReadonlyMap<string, Value>) => stringOf(error.get('errmsg') ?? error.get('$err'));
+  if (writeError !== undefined) return `write error ${messageOf(fieldsOf(writeError.bytes))}`;
+  if (concernError !== undefined) return `write concern error ${messageOf(fieldsOf(concernError.bytes))}`;
+  const ok = fields.get('ok');
+  if (fields.has('$err') || (ok !== undefined && /^\0+$/.test(ok.bytes))) return `error ${messageOf(fields)}`;
+  if (fields.has('cursor')) return 'reply with a cursor';
+  return ok === undefined ? 'reply' : 'reply ok';
 }
 
-function stringOf(value: string): string {
-  const text = value.slice(4, 4 + int32At(value, 0) - 1);
-  return isText(text) ? text : '';
+interface Value {
+  readonly type: number;
+  readonly bytes: string;
+}
+
+/** The types of BSON: https://bsonspec.org/spec.html */
+const types = { string: 2, document: 3, array: 4, binary: 5 };
+/** The sizes of the types that have no length field. */
+const fixedBytes: Readonly<Record<number, number>> = { 1: 8, 7: 12, 8: 1, 9: 8, 10: 0, 16: 4, 17: 8, 18: 8, 19: 16 };
+/** For the other types: the number of bytes that their length field does not count. */
+const uncountedBytes = { [types.string]: 4, [types.document]: 0, [types.array]: 0, [types.binary]: 5 };
+
+/** The fields at the top level, up to the first one of a rare type, or to the end of a document that is cut off. */
+function fieldsOf(document: string): ReadonlyMap<string, Value> {
+  const fields = new Map<string, Value>();
+  for (let offset = 4; document.charCodeAt(offset) > 0;) {
+    const type = document.charCodeAt(offset);
+    const start = document.indexOf('\0', offset) + 1;
+    if (start === 0) break;
+    const end = start + (fixedBytes[type] ?? int32At(document, start) + (uncountedBytes[type] ?? Number.NaN));
+    fields.set(document.slice(offset + 1, start - 1), { type, bytes: document.slice(start, end) });
+    if (Number.isNaN(end)) break;
+    offset = end;
+  }
+  return fields;
+}
+
+function stringOf(value: Value | undefined): string {
+  return textOrSize(value?.bytes.slice(4, -1) ?? '');
 }
 
 /** Reads an unsigned little-endian integer. Returns NaN if it extends past the end of the bytes. */

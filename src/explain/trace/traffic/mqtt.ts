@@ -1,77 +1,95 @@
 /** The control packets of MQTT 3.1.1 and 5: https://docs.oasis-open.org/mqtt/mqtt/v5.0/mqtt-v5.0.html, section 2. */
-import { type Decoder, integerAt, isText, textOrSize } from './decoder.ts';
+import { integerAt, type Protocol, textOrSize, varintAt } from './decoder.ts';
 
-const publishType = 3;
-const continuationBit = 0x80;
-const maxShortBodyBytes = 8;
+/** By packet type. */
+const names =
+  `- CONNECT CONNACK PUBLISH PUBACK PUBREC PUBREL PUBCOMP SUBSCRIBE SUBACK UNSUBSCRIBE UNSUBACK PINGREQ PINGRESP
+  DISCONNECT AUTH`.split(/\s+/);
 
-/** Describes a body, given as one character per byte. Returns undefined if it is invalid for the packet type. */
-type BodyReader = (body: string) => string | undefined;
+/** The reason codes from 0x80 on, which are the failures (section 2.4). */
+const firstFailure = 0x80;
+const failures = `unspecified error, malformed packet, protocol error, implementation specific error,
+  unsupported protocol version, client identifier not valid, bad user name or password, not authorized,
+  server unavailable, server busy, banned, server shutting down, bad authentication method, keep alive timeout,
+  session taken over, topic filter invalid, topic name invalid, packet identifier in use, packet identifier not found,
+  receive maximum exceeded, topic alias invalid, packet too large, message rate too high, quota exceeded,
+  administrative action, payload format invalid, retain not supported, QoS not supported, use another server,
+  server moved, shared subscriptions not supported, connection rate exceeded, maximum connect time,
+  subscription identifiers not supported, wildcard subscriptions not supported`.split(/,\s+/);
+/** The return codes of a CONNACK before MQTT 5, as reason codes. */
+const oldReturnCodes = [0, 0x84, 0x85, 0x88, 0x86, 0x87];
+const noMatchingSubscribers = 0x10;
 
-const empty: BodyReader = (body) => (body.length <= 2 ? '' : undefined);
-const packetId: BodyReader = (body) =>
-  body.length >= 2 && body.length <= maxShortBodyBytes ? `#${integerAt(body, 0, 2)}` : undefined;
-/** MQTT 5 has properties between the id and the filter. */
-const topicFilter: BodyReader = (body) => stringAt(body, 2) ?? stringAt(body, 3 + body.charCodeAt(2));
-
-/** Packet types by their first byte. */
-const packets = new Map<number, readonly [string, BodyReader]>([
-  [0x10, ['CONNECT', (body) => (stringAt(body, 0) === 'MQTT' ? '' : undefined)]],
-  [0x20, ['CONNACK', (body) => (body.charCodeAt(0) <= 1 ? `code ${body.charCodeAt(1)}` : undefined)]],
-  [0x40, ['PUBACK', packetId]],
-  [0x50, ['PUBREC', packetId]],
-  [0x62, ['PUBREL', packetId]],
-  [0x70, ['PUBCOMP', packetId]],
-  [0x82, ['SUBSCRIBE', topicFilter]],
-  [0x90, ['SUBACK', packetId]],
-  [0xa2, ['UNSUBSCRIBE', topicFilter]],
-  [0xb0, ['UNSUBACK', packetId]],
-  [0xc0, ['PINGREQ', empty]],
-  [0xd0, ['PINGRESP', empty]],
-  [0xe0, ['DISCONNECT', empty]],
-]);
-
-export const decodeMqtt: Decoder = (bytes) => {
-  const first = bytes.charCodeAt(0);
-  const qos = (first >> 1) & 3;
-  const publish: BodyReader = (body) => describePublish(body, qos);
-  const [name, readBody] = first >> 4 === publishType ? (['PUBLISH', publish] as const) : (packets.get(first) ?? []);
-  if (readBody === undefined) return undefined;
-  const { start, length } = readRemainingLength(bytes);
-  const details = length <= bytes.length || readBody === publish ? readBody(bytes.slice(start, length)) : undefined;
-  if (details === undefined) return undefined;
+export const mqtt: Protocol = (firstBytes) => {
+  const connect = firstBytes.slice(varintAt(firstBytes, 1).end);
+  const name = stringAt(connect, 0);
+  const version = connect.charCodeAt(2 + name.length);
+  if (firstBytes[0] !== '\x10' || !['MQTT', 'MQIsdp'].includes(name) || Number.isNaN(version)) return undefined;
   return {
-    text: details === '' ? `${name}` : `${name} ${details}`,
-    length,
-    isHeartbeat: name === 'PINGREQ' || name === 'PINGRESP',
+    lengthOf(bytes) {
+      const { value, end } = varintAt(bytes, 1);
+      return bytes.charCodeAt(0) >> 4 === 0 || end > 5 ? undefined : end + value;
+    },
+    describe(packet) {
+      const name = names[packet.charCodeAt(0) >> 4] ?? '';
+      // A bridge sets the highest bit of the version.
+      const details = detailsOf(name, packet, version % 128 >= 5);
+      return { text: details === '' ? name : `${name} ${details}`, isHeartbeat: name.startsWith('PING') };
+    },
   };
 };
 
-/**
- * Reads the Remaining Length field, which has seven bits per byte, least significant first. Returns the offset of the
- * body and the total packet length.
- */
-function readRemainingLength(bytes: string): { readonly start: number; readonly length: number } {
-  let size = 0;
-  for (let offset = 1; ; offset++) {
-    const byte = bytes.charCodeAt(offset);
-    size += (byte % continuationBit) * continuationBit ** (offset - 1);
-    if ((byte & continuationBit) === 0) return { start: offset + 1, length: offset + 1 + size };
+function detailsOf(name: string, packet: string, hasProperties: boolean): string {
+  const body = packet.slice(varintAt(packet, 1).end);
+  const afterProperties = (offset: number) => {
+    const { value, end } = varintAt(body, offset);
+    return body.slice(hasProperties ? end + value : offset);
+  };
+  const id = `#${integerAt(body, 0, 2)}`;
+  switch (name) {
+    case 'CONNACK': {
+      const code = body.charCodeAt(1);
+      if (code !== 0) return `refused: ${reasonOf(oldReturnCodes[code] ?? code)}`;
+      return body.charCodeAt(0) === 1 ? 'accepted, session present' : 'accepted';
+    }
+    case 'PUBLISH': {
+      const qos = (packet.charCodeAt(0) >> 1) & 3;
+      const topic = stringAt(body, 0);
+      const idAt = 2 + topic.length;
+      const payload = textOrSize(afterProperties(qos === 0 ? idAt : idAt + 2));
+      return `${textOrSize(topic)}${qos === 0 ? '' : ` QoS ${qos} #${integerAt(body, idAt, 2)}`} ${payload}`;
+    }
+    case 'PUBACK':
+    case 'PUBREC':
+    case 'PUBREL':
+    case 'PUBCOMP':
+      return (
+        id + (body.charCodeAt(2) === noMatchingSubscribers ? ' no matching subscribers' : refusalsIn(body.charAt(2)))
+      );
+    case 'SUBSCRIBE':
+    case 'UNSUBSCRIBE':
+      return textOrSize(stringAt(afterProperties(2), 0));
+    case 'SUBACK':
+    case 'UNSUBACK':
+      return id + refusalsIn(afterProperties(2));
+    case 'DISCONNECT':
+      return body.charCodeAt(0) >= firstFailure ? reasonOf(body.charCodeAt(0)) : '';
+    default:
+      return '';
   }
 }
 
-function describePublish(body: string, qos: number): string | undefined {
-  const topic = stringAt(body, 0);
-  if (topic === undefined) return undefined;
-  const idAt = 2 + topic.length;
-  const rest = body.slice(qos === 0 ? idAt : idAt + 2);
-  const afterProperties = rest.slice(1 + rest.charCodeAt(0));
-  const payload = !isText(rest) && afterProperties !== '' && isText(afterProperties) ? afterProperties : rest;
-  return `${topic}${qos === 0 ? '' : ` QoS ${qos} #${integerAt(body, idAt, 2)}`} ${textOrSize(payload)}`;
+/** `codes` has a reason code for each topic filter of the request, or one for a message. */
+function refusalsIn(codes: string): string {
+  const failed = Array.from(codes, (code) => code.charCodeAt(0)).filter((code) => code >= firstFailure);
+  const share = failed.length < codes.length ? ` ${failed.length} of ${codes.length}` : '';
+  return failed.length === 0 ? '' : ` refused${share}: ${[...new Set(failed)].map(reasonOf).join(', ')}`;
 }
 
-function stringAt(body: string, offset: number): string | undefined {
-  const length = integerAt(body, offset, 2);
-  const text = body.slice(offset + 2, offset + 2 + length);
-  return length > 0 && text.length === length && isText(text) ? text : undefined;
+function reasonOf(code: number): string {
+  return failures[code - firstFailure] ?? `code ${code}`;
+}
+
+function stringAt(body: string, offset: number): string {
+  return body.slice(offset + 2, offset + 2 + integerAt(body, offset, 2));
 }

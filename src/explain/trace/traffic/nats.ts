@@ -1,20 +1,29 @@
 /** The client and cluster protocols of NATS: https://docs.nats.io/reference/reference-protocols */
-import { type Decoder, textOrSize } from './decoder.ts';
+import { type Decoder, type Protocol, textOrSize } from './decoder.ts';
 
-const controlLine = /^(?:P[IO]NG|(?:INFO|CONNECT|SUB|UNSUB|RS[+-]|-ERR|(H?PUB|[HR]?MSG)) ([^\r\n]*))\r\n/;
+/** A control line. It ends with the size of the payload, if it has one. */
+const controlLine = /^(?:(H?PUB|[HRL]?MSG) ([^\r\n]* (\d+))|[-+A-Z][^\r\n]*)\r\n/;
 
-export const decodeNats: Decoder = (bytes) => {
-  const [line, verb, fields = ''] = controlLine.exec(bytes) ?? [];
-  if (line === undefined) return undefined;
-  if (verb === undefined) return { text: line.trimEnd(), length: line.length, isHeartbeat: /^P[IO]NG/.test(line) };
-  const sizes = verb.startsWith('H') ? /^(\S+) (?:(\S+) .*?)??(\d+) (\d+)$/ : /^(\S+) (?:(\S+) .*?)??()(\d+)$/;
-  const [, first, second = '', headerBytes, totalBytes] = sizes.exec(fields) ?? [];
-  if (first === undefined) return undefined;
-  // Between servers, the account comes before the subject. A route for a single account (NATS 2.10) omits the account,
-  // so a name with a dot counts as a subject.
-  const isAccount = /^\$[A-Z]+$/.test(first) || (verb === 'RMSG' && second !== '' && !first.includes('.'));
-  const subject = isAccount ? second : first;
-  const end = line.length + Number(totalBytes);
-  const payload = bytes.slice(line.length + Number(headerBytes), end) || bytes.slice(line.length, end);
-  return { text: `${verb} ${subject} ${textOrSize(payload)}`, length: end + '\r\n'.length };
+export const nats: Protocol = (bytes) => (/^(INFO|CONNECT) ?\{/.test(bytes) ? decoder : undefined);
+
+const decoder: Decoder = {
+  lengthOf(bytes) {
+    const [line, , , size] = controlLine.exec(bytes) ?? [];
+    if (line === undefined) return bytes.includes('\n') ? undefined : Number.NaN;
+    return line.length + (size === undefined ? 0 : Number(size) + '\r\n'.length);
+  },
+  describe(message) {
+    const [line = message, verb, fields = ''] = controlLine.exec(message) ?? [];
+    const sizes = verb?.startsWith('H') ? /^(\S+) (?:(\S+) .*?)??(\d+) (\d+)$/ : /^(\S+) (?:(\S+) .*?)??()(\d+)$/;
+    const [, first, second = '', headerBytes, totalBytes] = sizes.exec(fields) ?? [];
+    if (first === undefined)
+      return { text: textOrSize(line.replace(/\r\n$/, '')), isHeartbeat: /^P[IO]NG\r/.test(line) };
+    // Between servers, the account comes before the subject. A route for a single account (NATS 2.10) omits the account,
+    // so a name with a dot counts as a subject.
+    const isAccount = /^\$[A-Z]+$/.test(first) || (verb === 'RMSG' && second !== '' && !first.includes('.'));
+    const content = message.slice(line.length, line.length + Number(totalBytes));
+    // A message without a payload has its status in the headers, such as 503 if nobody has subscribed.
+    const payload = content.slice(Number(headerBytes)) || content;
+    return { text: `${verb} ${isAccount ? second : first} ${textOrSize(payload)}` };
+  },
 };

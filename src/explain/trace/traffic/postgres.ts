@@ -1,17 +1,15 @@
-/**
- * The messages of Postgres: https://www.postgresql.org/docs/current/protocol-message-formats.html
- * Client and server use some letters for different messages, and the content tells them apart.
- */
-import { defined } from '../../../base/assert.ts';
-import { type Decoder, integerAt, shorten, textOrSize } from './decoder.ts';
+/** The messages of Postgres: https://www.postgresql.org/docs/current/protocol-message-formats.html */
+import { abbreviate, type Decoded, integerAt, type Protocol, textOrSize } from './decoder.ts';
 
-const maxMessageBytes = 1 << 20;
+const maxMessageBytes = 1 << 30;
+const maxStartupBytes = 10_000;
 const maxStatementCharacters = 50;
 const nullLength = 0xffffffff;
 
 /** The first message of a connection is identified by a numeric code instead of a type letter. */
 const startupMessages = new Map([
   [0x30000, 'Startup'],
+  [0x30002, 'Startup'],
   [80877102, 'CancelRequest'],
   [80877103, 'SSLRequest'],
   [80877104, 'GSSENCRequest'],
@@ -21,36 +19,59 @@ const stringsOf = (body: string) => body.split('\0');
 const noticeOf = (body: string) =>
   stringsOf(body)
     .find((field) => field.startsWith('M'))
-    ?.slice(1);
+    ?.slice(1) ?? '';
 
-const messages: Readonly<Record<string, (body: string) => string>> = {
+/** Messages without application data are left out, such as acknowledgements and column descriptions. */
+type Messages = Readonly<Record<string, (body: string) => string>>;
+
+const ofClient: Messages = {
   Q: (body) => `Query ${stringsOf(body)[0]}`,
   P: (body) => `Parse ${stringsOf(body)[1] ?? ''}`,
   B: (body) => `Bind ${parametersOf(body)}`,
-  D: (body) => (/^[SP]/.test(body) ? '' : `DataRow ${valuesOf(body)}`),
-  C: (body) => (/^[A-Z]{2}/.test(body) ? defined(stringsOf(body)[0], 'the command tag') : 'Close'),
-  E: (body) => (noticeOf(body) === undefined ? 'Execute' : `Error ${noticeOf(body)}`),
-  N: (body) => `Notice ${noticeOf(body)}`,
-  A: (body) => `Notification ${stringsOf(body.slice(4)).slice(0, 2).join(' ')}`,
-  S: (body) => (body === '' ? 'Sync' : ''),
-  R: () => 'Authentication',
+  C: () => 'Close',
+  E: () => 'Execute',
+  S: () => 'Sync',
   p: () => 'Password',
   d: () => 'CopyData',
+  f: (body) => `CopyFail ${stringsOf(body)[0]}`,
   X: () => 'Terminate',
-  Z: () => 'ReadyForQuery',
 };
-/** Traces leave out messages without application data, such as acknowledgements and column descriptions. */
-const omittedTypes = /^[123GHIKTWcnst]/;
 
-export const decodePostgres: Decoder = (bytes) => {
-  const startup = integerAt(bytes, 0, 4) === bytes.length ? startupMessages.get(integerAt(bytes, 4, 4)) : undefined;
-  if (startup !== undefined) return { text: [startup, ...stringsOf(bytes.slice(8))].join(' '), length: bytes.length };
-  const length = 1 + integerAt(bytes, 1, 4);
-  if (!(length > 4 && length <= maxMessageBytes)) return undefined;
-  const text = omittedTypes.test(bytes) ? '' : messages[bytes.charAt(0)]?.(bytes.slice(5, length));
-  if (text === undefined) return undefined;
-  if (!bytes.startsWith('P')) return { text, length };
-  return { text: shorten(text, 'Parse '.length + maxStatementCharacters), wholeText: text, length };
+const ofServer: Messages = {
+  D: (body) => `DataRow ${valuesOf(body)}`,
+  C: (body) => stringsOf(body)[0] ?? '',
+  E: (body) => `Error ${noticeOf(body)}`,
+  N: (body) => `Notice ${noticeOf(body)}`,
+  A: (body) => `Notification ${stringsOf(body.slice(4)).slice(0, 2).join(' ')}`,
+  R: (body) => (integerAt(body, 0, 4) === 0 ? 'AuthenticationOk' : 'Authentication'),
+  d: () => 'CopyData',
+  Z: (body) => (body === 'E' ? 'ReadyForQuery (in a failed transaction)' : 'ReadyForQuery'),
+};
+
+export const postgres: Protocol = (firstBytes) => {
+  if (!startupMessages.has(integerAt(firstBytes, 4, 4)) || integerAt(firstBytes, 0, 4) > maxStartupBytes)
+    return undefined;
+  /** The server answers a request for encryption with a single byte. */
+  let asksForEncryption = false;
+  return {
+    lengthOf(bytes, isClient) {
+      if (asksForEncryption && !isClient && /^[SGN]/.test(bytes)) return 1;
+      if (!/^[\0\dA-Za-z]/.test(bytes)) return undefined;
+      const lengthAt = bytes.startsWith('\0') ? 0 : 1;
+      const length = integerAt(bytes, lengthAt, 4);
+      return length < 4 || length > maxMessageBytes ? undefined : lengthAt + length;
+    },
+    describe(message, isClient): Decoded {
+      const startup = message.startsWith('\0') ? startupMessages.get(integerAt(message, 4, 4)) : undefined;
+      asksForEncryption = startup === 'SSLRequest' || startup === 'GSSENCRequest';
+      if (startup === 'Startup') return { text: [startup, ...stringsOf(message.slice(8))].join(' ') };
+      if (startup !== undefined) return { text: startup };
+      if (message.length === 1) return { text: message === 'N' ? 'refuses encryption' : 'accepts encryption' };
+      const text = (isClient ? ofClient : ofServer)[message.charAt(0)]?.(message.slice(5)) ?? '';
+      if (!message.startsWith('P')) return { text };
+      return { text: abbreviate(text, 'Parse '.length + maxStatementCharacters), wholeText: text };
+    },
+  };
 };
 
 /**

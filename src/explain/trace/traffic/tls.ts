@@ -1,5 +1,5 @@
 /** Recognizes the records of TLS by their header (RFC 8446, section 5.1). tutti has no keys to read them. */
-import type { Decoder } from './decoder.ts';
+import { type Decoder, integerAt, type Protocol } from './decoder.ts';
 
 const headerBytes = 5;
 const contentTypes = [20, 21, 22, 23];
@@ -14,7 +14,14 @@ export function tlsRecordLength(bytes: Uint8Array): number | undefined {
   return versions.includes(header.getUint16(1)) && length <= maxPayloadBytes ? headerBytes + length : undefined;
 }
 
-export const decodeTls: Decoder = (bytes) => {
-  if (tlsRecordLength(Buffer.from(bytes.slice(0, headerBytes), 'latin1')) === undefined) return undefined;
-  return { text: 'TLS (encrypted, unreadable)', length: bytes.length };
+/** A ClientHello, which may also follow a plain greeting, as in Postgres and NATS. */
+export const tls: Protocol = (bytes) =>
+  bytes.startsWith('\x16\x03') && bytes.startsWith('\x01\0', 5) && bytes[9] === '\x03' ? decoder : undefined;
+
+const decoder: Decoder = {
+  lengthOf: ({ length }) => length,
+  describe(bytes) {
+    const isPlainAlert = bytes.startsWith('\x15\x03') && integerAt(bytes, 3, 2) === 2 && bytes.length === 7;
+    return { text: isPlainAlert ? `TLS alert ${bytes.charCodeAt(6)}` : 'TLS (encrypted, unreadable)' };
+  },
 };

@@ -1,78 +1,87 @@
-/** HTTP/1 (RFC 9112), WebSocket frames (RFC 6455, section 5.2) and the events of Socket.IO. */
+/** Describes HTTP/1 messages, WebSocket frames and the events of Socket.IO. `../plain` has their parsers. */
+import { type Head, headOf } from '../plain/http.ts';
+import { frameAt, isCompressed, opcodes, payloadOf } from '../plain/websocket.ts';
 import {
   type Decoded,
   type Decoder,
   integerAt,
-  isText,
-  joinTexts,
-  soundsLikeHeartbeat,
+  latin1Of,
+  type Protocol,
+  plain,
+  startOf,
   textOrSize,
 } from './decoder.ts';
 
-const httpMessage = /^(?:HTTP\/1\.[01] (\d{3}[^\r\n]*)|([A-Z]+ \S+) HTTP\/1\.[01])(?:(.*?)\r\n\r\n(.*))?/s;
+const startLine = /^(?:HTTP\/1\.\d \d{3}|[A-Z]+ \S+ HTTP\/1\.\d)/;
 
-export const decodeHttp: Decoder = (bytes) => {
-  const [found, status, request, head = '', body = ''] = httpMessage.exec(bytes) ?? [];
-  if (found === undefined) return undefined;
-  // After 101 Switching Protocols, the remaining bytes belong to the new protocol.
-  if (status?.startsWith('101')) return { text: `HTTP ${status}`, length: bytes.length };
-  const start = request ?? `HTTP ${status}`;
-  const headers = Array.from(
-    head.matchAll(/\r\n([^:\r]+): *([^\r]*)/g),
-    ([, name = '', value = '']) => [name, value] as const,
-  );
-  const http = { start, isRequest: request !== undefined, headers, body };
-  return { text: `${start} ${describeSocketIo(textOrSize(body))}`, length: bytes.length, http };
+/** Matches the headers that are not shown: credentials, and those that say nothing about messages. */
+const routineHeader =
+  /^(host|connection|keep-alive|upgrade(-insecure-requests)?|origin|referer|user-agent|te|pragma|cache-control|transfer-encoding|(accept|content|sec)\b[\w-]*|cookie|[\w-]*(authorization|api-key))$/i;
+
+/** A body is the rest of its write, because the length in the head does not hold for a decompressed body. */
+export const http: Protocol = (firstBytes) => {
+  if (!startLine.test(firstBytes)) return undefined;
+  let isSocketIo = false;
+  return {
+    lengthOf(bytes) {
+      const head = headOf(bytes);
+      if (head !== undefined) return head.start.startsWith('1') ? head.length : bytes.length;
+      const isCutHead = startLine.test(bytes) || startLine.test(bytes + 'HTTP/1.1 200'.slice(bytes.length));
+      return isCutHead ? Number.NaN : bytes.length;
+    },
+    describe(message) {
+      const head = headOf(message);
+      // A later chunk of a body begins with its size.
+      if (head === undefined) return { text: textOrSize(message.replace(/^[\da-f]+\r\n(?=.)/s, '')) };
+      if (head.isRequest) isSocketIo = /[?&]EIO=\d/.test(head.start);
+      if (!head.start.startsWith('101')) return { text: describeHttp(head, message), http: head.start };
+      const next = head.header('upgrade') === 'websocket' ? webSocket(isSocketIo) : plain;
+      return { text: `HTTP ${head.start}`, next };
+    },
+  };
 };
 
-/** `42["chat message",{…}]` is the event "chat message". Other packets of Socket.IO stay as they are. */
-export function describeSocketIo(text: string): string {
-  const [, event, rest = ''] = /^4[23](?:\/[^,]*,)?\d*\["([^"]+)"(?:,(.*))?\]$/s.exec(text) ?? [];
-  return event === undefined ? text : `"${event}" ${rest}`;
+/** Includes the headers of a request, because one may contain the cursor. */
+function describeHttp({ start, isRequest, headers, header, length }: Head, message: string): string {
+  const own = headers.filter(([name]) => isRequest && !routineHeader.test(name)).map((each) => each.join(': '));
+  const body = message.slice(length);
+  const content = header('transfer-encoding').includes('chunked') ? body.replace(/(^|\r\n)[\da-f]+\r\n/gi, '') : body;
+  return [start, own.length === 0 ? '' : `(${own.join(', ')})`, textOrSize(content)].join(' ');
 }
 
-/** Frame types by their first byte: FIN, the bit for compression, and the opcode. */
-const frameKinds = new Map([
-  [0x81, 'text'],
-  [0x82, 'binary'],
-  [0x88, 'close'],
-  [0x89, 'ping'],
-  [0x8a, 'pong'],
-  [0xc1, 'compressed text'],
-  [0xc2, 'compressed binary'],
-]);
-const maskBit = 0x80;
-const maskBytes = 4;
-const extendedLengthBytes = new Map([
-  [126, 2],
-  [127, 8],
-]);
+const maxFrameHeaderBytes = 14;
 
-/** `decodeBinary` recognizes the protocols that run within binary frames. */
-export function webSocketDecoder(decodeBinary: (payload: string) => readonly Decoded[] | undefined): Decoder {
-  return (bytes) => {
-    const kind = frameKinds.get(bytes.charCodeAt(0));
-    if (kind === undefined) return undefined;
-    const { payload, length } = readFrame(bytes);
-    if (kind === 'text') {
-      const isHeartbeat = soundsLikeHeartbeat(payload);
-      return isText(payload) ? { text: describeSocketIo(payload), length, isHeartbeat } : undefined;
-    }
-    if (!(length <= bytes.length)) return undefined;
-    const inner = kind === 'binary' ? decodeBinary(payload) : undefined;
-    if (inner !== undefined) return { text: joinTexts(inner), length, inner };
-    return { text: `WebSocket ${kind}`, length, isHeartbeat: kind === 'ping' || kind === 'pong' };
+function webSocket(isSocketIo: boolean): Decoder {
+  const frameOf = (bytes: string) => frameAt(Buffer.from(bytes.slice(0, maxFrameHeaderBytes), 'latin1'), 0);
+  /** By `isClient`: the first frame of the latest message, which continuation frames lack. */
+  const firstFrames = new Map<boolean, ReturnType<typeof frameOf>>();
+  return {
+    isWebSocket: true,
+    lengthOf: (bytes) => (bytes.length < 2 ? Number.NaN : frameOf(bytes)?.end),
+    describe(message, isClient) {
+      const frame = frameOf(message);
+      const first = frame?.opcode === opcodes.continuation ? firstFrames.get(isClient) : frame;
+      if (frame === undefined || first === undefined) return { text: 'WebSocket continuation' };
+      const payload = latin1Of(payloadOf(frame, Buffer.from(message, 'latin1')));
+      if (first.opcode === opcodes.ping) return { text: 'WebSocket ping', isHeartbeat: true };
+      if (first.opcode === opcodes.pong) return { text: 'WebSocket pong', isHeartbeat: true };
+      if (first.opcode === opcodes.close) {
+        // Secrets are not masked in a client's control frames, so its reason is left out.
+        const reason = frame.isMasked ? '' : textOrSize(payload.slice(2));
+        return { text: `WebSocket close ${payload.length < 2 ? '' : `${integerAt(payload, 0, 2)} ${reason}`}` };
+      }
+      firstFrames.set(isClient, first);
+      const kind = first.opcode === opcodes.text ? 'text' : 'binary';
+      if (isCompressed(first)) return { text: `WebSocket compressed ${kind}` };
+      if (payload === '') return { text: `WebSocket empty ${kind}` };
+      if (kind === 'binary') return { inner: payload };
+      return isSocketIo ? describeSocketIo(startOf(payload)) : { text: startOf(payload) };
+    },
   };
 }
 
-function readFrame(bytes: string): { readonly payload: string; readonly length: number } {
-  const isMasked = (bytes.charCodeAt(1) & maskBit) !== 0;
-  const shortLength = bytes.charCodeAt(1) & ~maskBit;
-  const lengthBytes = extendedLengthBytes.get(shortLength) ?? 0;
-  const maskAt = 2 + lengthBytes;
-  const start = maskAt + (isMasked ? maskBytes : 0);
-  const length = start + (lengthBytes === 0 ? shortLength : integerAt(bytes, 2, lengthBytes));
-  const payload = Buffer.from(bytes.slice(start, length), 'latin1');
-  if (isMasked) payload.set(payload.map((byte, index) => byte ^ bytes.charCodeAt(maskAt + (index % maskBytes))));
-  return { payload: payload.toString('latin1'), length };
+/** `42["chat message",{…}]` is the event "chat message". The packets 2 and 3 are the ping and pong of Engine.IO. */
+function describeSocketIo(text: string): Decoded {
+  const [, event, rest = ''] = /^4[23](?:\/[^,]*,)?\d*\["([^"]+)"(?:,(.*))?\]$/s.exec(text) ?? [];
+  return { text: event === undefined ? text : `"${event}" ${rest}`, isHeartbeat: /^[23](probe)?$/.test(text) };
 }

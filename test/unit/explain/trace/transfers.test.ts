@@ -5,8 +5,10 @@ import { setImmediate as turn } from 'node:timers/promises';
 import * as zlib from 'node:zlib';
 import { describe, expect, it } from 'vitest';
 import { WebSocket, WebSocketServer } from 'ws';
-import { textOf } from '../../../../src/explain/trace/transfer-text.ts';
+import { isHeartbeat, textOf } from '../../../../src/explain/trace/transfer-text.ts';
 import { transfersOf } from '../../../../src/explain/trace/transfers.ts';
+import { Outline } from '../../../../src/run/outline.ts';
+import type { Trace } from '../../../../src/run/trace.ts';
 import { entryWith } from '../../../support/trace.ts';
 
 const ids = ['c1-1', 'c1-2', 'c1-3'];
@@ -14,14 +16,14 @@ const bodyOf = (id: string) => `${id} ${'hello '.repeat(30)}you`;
 const messages = new Map(ids.map((id) => [id, { id, bytes: Buffer.from(bodyOf(id)) }]));
 
 /** Each write has its own event, and is read at once. */
-function transfersIn(writes: readonly Uint8Array[]) {
-  const entries = writes.flatMap((bytes, event) => {
+function entriesOf(writes: readonly Uint8Array[]) {
+  return writes.flatMap((bytes, event) => {
     const call = { event, what: 'socket', detail: { connection: '1.1', bytes, length: bytes.length } } as const;
     return [entryWith({ ...call, name: 'write', other: 2 }), entryWith({ ...call, name: 'read', node: 2, other: 1 })];
   });
-  return transfersOf(entries, messages, () => true);
 }
 
+const transfersIn = (writes: readonly Uint8Array[]) => transfersOf(entriesOf(writes), messages, () => true);
 const idsIn = (writes: readonly Uint8Array[]) => transfersIn(writes).flatMap((transfer) => transfer.ids);
 const textsIn = (writes: readonly Uint8Array[]) => transfersIn(writes).map((each) => textOf({ messages }, each));
 const unreadableIn = (writes: readonly Uint8Array[]) => transfersIn(writes).map(({ isUnreadable }) => isUnreadable);
@@ -75,9 +77,16 @@ describe('permessage-deflate', () => {
     { serverNoContextTakeover: true, clientNoContextTakeover: true },
     { serverMaxWindowBits: 9, clientMaxWindowBits: 9 },
   ])('is readable with %o, however the frames are split', async (settings) => {
-    for (const writes of Object.values(await webSocketEcho(settings))) {
-      for (const split of [writes, bytewise(writes)])
-        expect(textsIn(split).filter((text) => text.includes('c1'))).toEqual(ids);
+    const { client, server } = await webSocketEcho(settings);
+    for (const split of [(writes: readonly Uint8Array[]) => writes, bytewise]) {
+      const ofServer = (writes: Buffer[]) =>
+        entriesOf(split(writes)).map((entry) => ({ ...entry, node: entry.other, other: entry.node }));
+      const handshake = [...entriesOf(split(client.slice(0, 1))), ...ofServer(server.slice(0, 1))];
+      const entries = [...handshake, ...entriesOf(split(client.slice(1))), ...ofServer(server.slice(1))];
+      const texts = transfersOf(entries, messages, () => true).map((each) => textOf({ messages }, each));
+      expect(texts.filter((text) => text.includes('c1'))).toEqual([...ids, ...ids]);
+    }
+    for (const writes of [client, server]) {
       expect(idsIn([Buffer.concat(writes)])).toEqual(ids);
       expect(unreadableIn(writes)).not.toContain(true);
       expect(transfersIn(writes).at(-1)?.readIndex).toBe(2 * writes.length - 1);
@@ -140,8 +149,29 @@ it('traffic that is damaged or cut at any byte is still one transfer', async () 
 });
 
 it('TLS is unreadable, also after a plain greeting and in parts', () => {
-  const writes = ['STARTTLS\r\n', '\x17\x03\x03\0\x07\x99', ' c1-1 '].map((text) => Buffer.from(text, 'latin1'));
+  const writes = ['STARTTLS\r\n', '\x16\x03\x03\0\x0c\x01\0\0', '\x08\x03\x03 c1-1 '].map((text) =>
+    Buffer.from(text, 'latin1'),
+  );
   expect(textsIn(writes)).toEqual(['STARTTLS', 'TLS (encrypted, unreadable)']);
   expect(unreadableIn(writes)).toEqual([false, true]);
   expect(idsIn(writes)).toEqual([]);
+});
+
+it('a long trace knows the protocol of a connection whose start it lacks', () => {
+  const connect = '\x10\x0c\0\x04MQTT\x04\x02\0\x3c\0\0';
+  const publish = (id: string) => `\x30\x07\0\x01t${id}`;
+  // The trace lacks the start of the second message. Its rest looks like the start of a PUBCOMP.
+  const writes = [connect, publish('c1-1'), '\x30\x07\0\x01t', 'ping', publish('c1-3')];
+  const entries = entriesOf(writes.map((text) => Buffer.from(text, 'latin1')));
+  const outline = new Outline(2);
+  for (const entry of entries.slice(0, 6)) outline.add(entry, entry.event === 1 ? 'named' : 'other');
+  const transfers = transfersOf(outline.followedBy(entries.slice(6)), messages, () => true);
+  expect(transfers.map((each) => textOf({ messages }, each))).toEqual(['PUBLISH t c1-1', 'ping', 'PUBLISH t c1-3']);
+});
+
+it('a heartbeat is what the protocol declares, not what sounds like one', () => {
+  const sends = ['tick', 'ping'].map((kind) => entryWith({ what: 'send', other: 2, detail: { kind } }));
+  const transfers = transfersOf([...sends, ...entriesOf([Buffer.from('PING\r\n')])], messages, () => true);
+  const trace: Trace = { entries: [], firstEvent: 0, lastEvent: 0, nodes: [], heartbeats: ['tick'] };
+  expect(transfers.map((each) => isHeartbeat({ messages, trace }, each))).toEqual([true, false, false]);
 });
