@@ -125,3 +125,9 @@ it.each([
 ])('a payload loses no byte (%#)', (content, text) => {
   expect(payloadOf(content)).toBe(text);
 });
+
+it('a payload is unmasked only on a WebSocket', () => {
+  const frame = Buffer.from('\x81\x82\x01\x01\x01\x01ih', 'latin1');
+  expect(payloadOf(frame, true)).toContain('\nhi\n');
+  expect(payloadOf(frame)).toBe('\\x81\\x82\\x01\\x01\\x01\\x01ih');
+});
