@@ -53,3 +53,8 @@ export function partitionPoint<Item>(items: readonly Item[], isBefore: (item: It
   }
   return low;
 }
+
+/** `twice`, `three times`, `4 times`. */
+export function countTimes(count: number): string {
+  return ['once', 'twice', 'three times'][count - 1] ?? `${count} times`;
+}

@@ -260,14 +260,16 @@ export class Checker implements Events {
     for (const listener of this.#deliveryListeners) listener.delivered?.(node, room, position, message);
   }
 
-  contractBroken(node: NodeId, violation: ContractViolation): void {
+  /** `moment` is set if an earlier event shows the violation. */
+  contractBroken(node: NodeId, violation: ContractViolation, moment?: Moment): void {
     const { origin, ...details } = violation;
     const { check, description, where } = details;
     const identity = this.identifyFailure(check, node, origin);
     const location = where === undefined ? '' : ` (${where})`;
     // Node 0 stands for protocol code outside any node, such as the top level of its module.
     const nodes = node === 0 ? [] : [node];
-    this.#report({ ...details, ...identity, property: 'contract', description: description + location, nodes }, 'own');
+    const found = { ...details, ...identity, property: 'contract', description: description + location, nodes };
+    this.#report(found, 'own', moment);
     for (const listener of this.#listeners) listener.contractBroken?.(node, violation);
   }
 
@@ -435,9 +437,9 @@ export class Checker implements Events {
     return factory.create(context);
   }
 
-  #report(violation: Omit<Violation, 'event' | 'atUs'>, origin: Origin): void {
+  #report(violation: Omit<Violation, 'event' | 'atUs'>, origin: Origin, moment = this.#now()): void {
     const isBreach = !this.#isCrashOfProgram(violation);
-    const found = { ...violation, ...this.#now(), ...(isBreach && { isBreach }) };
+    const found = { ...violation, ...moment, ...(isBreach && { isBreach }) };
     if (!this.#failures.has(found.nodes[0])) this.#failures.set(found.nodes[0], found);
     if (this.#endsRun?.(found)) this.isDecided = true;
     this.#violations.add(found, origin);
@@ -451,7 +453,9 @@ export class Checker implements Events {
     return this.#isCrashOfProgram(failure) && this.isBystander(itemAt(failure.nodes, 0));
   }
 
-  #now(): Pick<Violation, 'event' | 'atUs'> {
+  #now(): Moment {
     return { event: this.#facts.event(), atUs: this.#facts.nowUs() };
   }
 }
+
+type Moment = Pick<Violation, 'event' | 'atUs'>;

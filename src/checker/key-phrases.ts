@@ -15,7 +15,7 @@ const phrasesOfKinds: Readonly<Record<FindingKind, string>> = {
   duplicated: 'a message is duplicated',
   'out-of-order': 'messages are out of order',
   altered: 'the text of a message is altered',
-  unexpected: 'a message or a request has an effect that it must not have',
+  unexpected: 'an unexpected message or outcome appears',
   'not-durable': 'a message takes effect before it is durable',
   late: 'a client waits too long',
   unresolved: 'a sender never learns the outcome of a message',
@@ -25,6 +25,20 @@ const phrasesOfKinds: Readonly<Record<FindingKind, string>> = {
   'lost-update': 'an acknowledged edit or deletion is lost',
   diverged: 'a device does not converge with the others',
   reverted: 'a client goes back to an older version of a message',
+};
+
+/** The checks of the kind `unexpected` have too little in common for one title. */
+const phrasesOfUnexpected: Readonly<Record<string, string>> = {
+  'never-broadcast': 'a message appears that nobody sent to that room',
+  'delivered-to-non-member': 'a non-member delivers a message',
+  'rejected-yet-delivered': 'a rejected message appears',
+  'acknowledged-and-rejected': 'a message is both acknowledged and rejected',
+  excluded: 'a removed member delivers a message',
+  'restored-unapplied': 'a replica restores a position that nobody applied',
+  misplaced: 'a message has the wrong position',
+  'membership-unasked': 'a join or leave happens without a request',
+  'membership-twice': 'a join or leave happens twice',
+  'membership-out-of-place': 'a join or leave happens at the wrong position',
 };
 
 const verbsOfContract: Readonly<Record<ContractViolation['check'], string>> = {
@@ -66,9 +80,11 @@ export function describeKey(key: FindingKey): string {
 
 /**
  * Like `describeKey`, but for a work queue (`to: one`) it says "worker" and "job" instead of "client" and "message".
+ * With the finding's `check`, the phrase may be more exact.
  */
-export function describeKeyUnder(to: Guarantees['to'], key: FindingKey): string {
-  const phrase = describeKey(key);
+export function describeKeyUnder(to: Guarantees['to'], key: FindingKey, check = ''): string {
+  const hasOwnPhrase = key.name === 'unexpected' && Object.hasOwn(phrasesOfUnexpected, check);
+  const phrase = (hasOwnPhrase ? phrasesOfUnexpected[check] : undefined) ?? describeKey(key);
   if (to !== 'one' || !isKind(key.name)) return phrase;
   if (key.name === 'not-delivered') return 'no worker completes a job';
   return phrase.replace('client', 'worker').replace('message', 'job');

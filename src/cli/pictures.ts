@@ -160,7 +160,8 @@ function record(run: RunToDraw, limits: DiagramLimits): RecordedRun {
     describingRun(options, ({ digest }) => digest === original.digest, { focuses: [original.focus] });
   const key = finding?.key;
   const recorded = { ...run, ...recordDiagram(options, limits, finding) };
-  if (isSameKey(recorded.result.finding?.key, key)) return recorded;
+  const needs = recorded.result.digest === original?.digest ? run.counterexample?.needs : undefined;
+  if (isSameKey(recorded.result.finding?.key, key)) return { ...recorded, result: { ...recorded.result, needs } };
   return { ...recorded, counterexample: undefined, warning: changeWarning(key) };
 }
 

@@ -11,6 +11,7 @@ const differs = 'because the run went differently when tutti repeated it to reco
 
 /** Stands for the evidence of a report that no run has described. */
 export const noEvidence: Evidence = {
+  faults: [],
   sentences: [],
   steps: [],
   custody: [],

@@ -40,6 +40,9 @@ export function subjectOf(graph: HopGraph, finding: Finding): Subject {
   const subject = { graph, finding, path: undefined, target: victim, isMissing, endIndex };
   const edit = graph.paths.get(related);
   const named = edit?.isEdit && kind !== 'reverted' ? edit : graph.paths.get(messageId ?? stalledId ?? '');
+  // After a fault, the first message that fails says less than one that is sent after the recovery.
+  const total = kind === 'stuck' && named === undefined && finding.faults.length === 0 && totalStallOf(subject);
+  if (total) return { ...subject, path: total.failed[0], target: total.lastReceiver };
   const path = isStall(finding) ? headOfLine(graph, named ?? stalledMessage(subject)) : named;
   if (path === undefined || check === 'state-differs') return subject;
   if (isAboutLateCopy(finding))
@@ -94,6 +97,18 @@ function receiverOf({ graph, path, target, endIndex }: MessageSubject): NodeId {
   const inRoom = [...graph.paths.values()].filter(({ room }) => room === path.room);
   const member = inRoom.flatMap(({ deliveries }) => deliveries).find(({ node }) => isMember(node))?.node;
   return addressees.at(-1) ?? (target === path.sender ? member : undefined) ?? target;
+}
+
+/** Undefined unless some messages have reached a client, and all later ones have not. */
+export function totalStallOf({ graph, endIndex }: Pick<Subject, 'graph' | 'endIndex'>) {
+  if (graph.trace.firstEvent > 0) return undefined;
+  const sent = [...graph.paths.values()].filter((path) => path.sentIndex < endIndex && !path.isEdit);
+  const worked = sent.filter(({ deliveries }) => deliveries.some(({ index }) => index < endIndex));
+  const last = worked.at(-1);
+  if (last === undefined || last === sent.at(-1)) return undefined;
+  const receivers = last.deliveries.filter(({ index }) => index < endIndex).map(({ node }) => node);
+  const lastReceiver = receivers.find((node) => node !== last.sender) ?? last.sender;
+  return { last, lastReceiver, workedCount: worked.length, failed: sent.slice(sent.indexOf(last) + 1) };
 }
 
 /**

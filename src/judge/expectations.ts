@@ -117,7 +117,7 @@ export const untestedAgreement = unmet(
 
 export const onlyEchoes: OpenQuestion = {
   kind: 'no-delivery',
-  reason: 'senders got only their own messages, which may be local echoes',
+  reason: 'senders delivered only their own messages, which may be local echoes',
   remedy: 'check that another client is in the room, and reports the messages that it gets',
 };
 

@@ -164,7 +164,7 @@ const uncheckedState: OpenQuestion = {
 };
 
 function undecidedQuestion({ message, room, receiver, reason }: LedgerEntry): OpenQuestion {
-  const lack = receiver === null ? 'nobody got' : `${receiver} never got`;
+  const lack = receiver === null ? 'nobody delivered' : `${receiver} never delivered`;
   return questionAbout(`${lack} ${message} in room ${room}`, reason);
 }
 

@@ -1,12 +1,12 @@
 /** Describes a finding as one block. All commands and formats show a finding in this way. */
 
 import { describeKeyUnder } from '../checker/index.ts';
-import type { FindingKey } from '../contract/finding-key.ts';
 import { isLivenessKind } from '../contract/guarantees.ts';
-import type { Guarantees } from '../contract/index.ts';
+import type { Guarantees, Violation } from '../contract/index.ts';
 import { noEvidence } from '../explain/missing.ts';
 import type { Ranked, StateRow } from '../run/evidence.ts';
 import type { Evidence, FailureReport } from '../run/index.ts';
+import { formatDuration } from '../scenario/index.ts';
 import { backlogLines } from './backlogs.ts';
 import { colorsAt } from './format.ts';
 import { type Fact, type FindingBlock, fact } from './summary.ts';
@@ -20,7 +20,7 @@ const maxLines = 38;
  * decide which rows fit. Only `replay --verbose` sets `hasAllRows`.
  */
 export function blockOf(report: FailureReport, facts: readonly Fact[] = [], hasAllRows = false): FindingBlock {
-  const { evidence = noEvidence } = report;
+  const { evidence = noEvidence, finding, guarantees, needs } = report;
   const ofCells = evidence.stateTable?.rows.map(({ rankOfCells }) => rankOfCells) ?? [];
   const ranks = [...new Set([0, ...ofCells, ...rankedPartsOf(evidence).map(({ rank }) => rank)])].sort(
     (one, other) => other - one,
@@ -30,12 +30,17 @@ export function blockOf(report: FailureReport, facts: readonly Fact[] = [], hasA
     return hasAllRows || text.split('\n').length <= maxLines;
   };
   const block = blockUpTo(ranks.find(fits) ?? 0, report, evidence);
-  return { ...block, facts: [...block.facts, ...facts] };
+  // A race has no other fault than the leave of a client, and its name says more.
+  const race = needs?.holds && evidence.race;
+  const title = race ? `${titleOf(finding, guarantees)} when ${race.pair} overlap` : block.title;
+  const skew =
+    needs?.skewUs && `a skew of the clocks, here up to ${formatDuration(needs.skewUs)}: the case passes without it`;
+  return { ...block, title, facts: [...block.facts, ...fact('Needs', skew ? [skew] : []), ...facts] };
 }
 
 /** The facts that a command has added to a block. The others come from its evidence. */
 export function commandFactsOf({ facts }: FindingBlock): readonly Fact[] {
-  return facts.filter(({ label }) => !['Trace', 'Backlog', 'Fix'].includes(label));
+  return facts.filter(({ label }) => !['Trace', 'Backlog', 'Fix', 'Needs'].includes(label));
 }
 
 function rankedPartsOf({ steps, custody, connections, stateTable }: Evidence): readonly Ranked[] {
@@ -48,12 +53,10 @@ function blockUpTo(
   evidence: Evidence,
 ): FindingBlock {
   const { sentences, paths, race, steps, custody, connections, stateTable, codeFrame, fix, missing } = evidence;
-  const { key, kind, property, description, notes = [] } = finding;
+  const { kind, property, description, notes = [] } = finding;
   const isKept = ({ rank }: Ranked) => rank <= maxRank;
-  const rows = [...(paths?.rows ?? []), ...steps.filter(isKept)].sort((one, other) => one.atUs - other.atUs);
-  const faults = new Set(rows.flatMap(({ fault }) => fault ?? []));
   return {
-    title: titleOf(key, guarantees, [...faults]) + (race === undefined ? '' : ` when ${race.pair} overlap`),
+    title: titleOf(finding, guarantees, evidence.faults),
     guarantee: property,
     sentences: [description, ...sentences, ...notes],
     paths,
@@ -83,8 +86,12 @@ function rowUpTo(maxRank: number, row: StateRow): StateRow {
 const maxNamedFaults = 3;
 
 /** Such as `A message is lost after a power loss`. The name of a node or a program keeps its case. */
-export function titleOf(key: FindingKey, { to }: Pick<Guarantees, 'to'>, faults: readonly string[] = []): string {
-  const phrase = describeKeyUnder(to, key);
+export function titleOf(
+  { key, check }: Pick<Violation, 'key' | 'check'>,
+  { to }: Pick<Guarantees, 'to'>,
+  faults: readonly string[] = [],
+): string {
+  const phrase = describeKeyUnder(to, key, check);
   const symptom = key.program === undefined ? phrase.charAt(0).toUpperCase() + phrase.slice(1) : phrase;
   if (faults.length === 0) return symptom;
   if (faults.length > maxNamedFaults) return `${symptom} after several kinds of faults`;

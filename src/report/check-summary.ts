@@ -37,7 +37,7 @@ export function checkSummary(checked: CheckResult, files: readonly string[]): Su
     ],
     verdict: {
       verdict,
-      subject: files.length === 1 ? files.join('') : pluralize(files.length, 'file'),
+      subject: files.length === 1 ? files.join('') : `the log in ${pluralize(files.length, 'file')}`,
       outcome: figures.join(', '),
     },
   };
@@ -55,7 +55,7 @@ function blockOfLog(finding: Finding & LogEvidence, guarantees: Guarantees, atLe
   const { property, description, notes = [], affectedMessageIds = [], remedy, at, lines } = finding;
   const { length } = affectedMessageIds;
   return {
-    title: titleOf(finding.key, guarantees),
+    title: titleOf(finding, guarantees),
     guarantee: property,
     sentences: [description, ...notes],
     omitted: 0,

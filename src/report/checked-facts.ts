@@ -142,7 +142,7 @@ function outageLines({ runs, faults, longestOutage: outage }: Counters): string[
   if (Object.keys(faults).length === 0) return [];
   if (outage === null) return [`after the end of a fault, no receiver waited more than ${shortDuration(minOutageUs)}`];
   const subject = outage.receiver ?? 'the consumers';
-  const text = `after the end of a fault, ${subject} got nothing for ${shortDuration(outage.durationUs)}`;
+  const text = `after the end of a fault, ${subject} delivered nothing for ${shortDuration(outage.durationUs)}`;
   return [runs === 1 && outage.planned.length === 0 ? text : `${text} (${placeOf(outage)})`];
 }
 

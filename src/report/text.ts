@@ -86,7 +86,9 @@ function proseLines(text: string): string[] {
 
 /** The names of nodes and messages keep their case. A sentence that begins with another word has an article or a pronoun. */
 function capitalized(text: string): string {
-  return text.replace(/^(?=(the|an?|its?|that|no|if|this|both) )./, (letter) => letter.toUpperCase());
+  return text.replace(/^(?=(the|an?|its?|that|no|nothing|nobody|none|if|this|both) )./, (letter) =>
+    letter.toUpperCase(),
+  );
 }
 
 function custodyLines(custody: FindingBlock['custody']): string[] {

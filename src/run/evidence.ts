@@ -26,8 +26,6 @@ export interface Ranked {
 }
 
 export interface RankedStep extends TimelineStep, Ranked {
-  /** The name of the fault in a title, such as `a pause`. */
-  readonly fault?: string | undefined;
   /** In a race: 0 for the held operation, and 1 for the other one. A row without a column has the whole width. */
   readonly column?: number | undefined;
   readonly isDuringHold?: boolean | undefined;
@@ -41,8 +39,17 @@ export interface RaceHeading {
   readonly columns: readonly string[];
 }
 
+/** The shrinker has run the same case without each of these, and that run has passed. */
+export interface Needs {
+  readonly holds?: true;
+  /** The largest difference between the clocks. */
+  readonly skewUs?: number;
+}
+
 /** Each statement is a recorded fact. Nothing here affects a verdict. */
 export interface Evidence {
+  /** The kinds of faults before the violation, as a title names them: `a pause`. */
+  readonly faults: readonly string[];
   /** These follow the checker's sentence, and have no full stop. */
   readonly sentences: readonly string[];
   /** Two paths side by side. A single path is part of `steps`. */
@@ -68,7 +75,7 @@ export interface PathTable {
   /** Such as `c1-1` and `c1-2`, or `1st copy` and `2nd copy`. */
   readonly columns: readonly string[];
   /** A row describes its last step that has happened. Each cell is a time, a word such as `never`, or empty. */
-  readonly rows: readonly (Omit<RankedStep, 'rank'> & { readonly cells: readonly string[] })[];
+  readonly rows: readonly (TimelineStep & { readonly cells: readonly string[] })[];
 }
 
 /** When a message entered and left the files or the `state()` of a node. */

@@ -13,7 +13,7 @@ import {
 } from '../judge/index.ts';
 import type { ModelPlan } from '../scenario/model.ts';
 import type { NodeOutput, RealUsage, RootCause, SparedVolume } from '../simulator/index.ts';
-import type { Evidence, TimelineStep } from './evidence.ts';
+import type { Evidence, Needs, TimelineStep } from './evidence.ts';
 
 /** The part of a result that reports need. */
 export type ReportedFacts = Pick<
@@ -27,6 +27,8 @@ export interface RunReport extends ReportedFacts {
   readonly finding: Finding | undefined;
   /** Undefined without a finding, and until a run has recorded its trace. */
   readonly evidence?: Evidence | undefined;
+  /** Set only for the run of a shrunk failure. */
+  readonly needs?: Needs | undefined;
   /** All events of the evidence, for pictures. Without a finding: the faults, and the messages sent around them. */
   readonly timeline: readonly TimelineStep[];
 }

@@ -27,6 +27,8 @@ export interface Trace {
   readonly focusKey?: string | undefined;
   /** Whether the system claims that all receivers get the messages in one order. */
   readonly hasTotalOrder?: boolean;
+  /** Whether the system claims to serve only the clients that have reported a subscription. */
+  readonly needsSubscriptions?: boolean;
   /** Whether the run was cut off, or stopped at a finding, or is longer than the trace. */
   readonly endsEarly?: boolean;
   /** Whether the system has source lines or states that this run has not recorded. */
@@ -37,7 +39,6 @@ export interface Trace {
   readonly differsIfRepeated?: boolean;
   /** The settings in which the case differs from the system. */
   readonly changedSettings?: readonly ChangedSetting[];
-  /** A finding may need even the skew of healthy clocks. */
   readonly clocks?: Scenario['clocks'];
   /** The kinds of packets that the protocol declares as heartbeats. */
   readonly heartbeats?: readonly string[] | undefined;

@@ -23,6 +23,6 @@ export function distinctClasses(classes: readonly (FaultClass | undefined)[]): r
 /** Healthy clocks differ by this much, even with NTP. */
 export const healthySkewUs = 5_000;
 
-export function hasWrongClocks({ clocks }: Scenario): boolean {
+export function hasWrongClocks({ clocks }: Pick<Scenario, 'clocks'>): boolean {
   return clocks.skewUs > healthySkewUs || clocks.driftPpm > 0;
 }

@@ -55,15 +55,16 @@ export const stateTableSchema = z.strictObject({
 });
 
 export const evidenceSchema = z.object({
+  faults: textsSchema,
   sentences: textsSchema,
   paths: z
     .object({
       columns: textsSchema,
-      rows: z.array(stepSchema.extend({ cells: textsSchema, fault: z.string().optional() })),
+      rows: z.array(stepSchema.extend({ cells: textsSchema })),
     })
     .optional(),
   race: raceSchema.optional(),
-  steps: z.array(stepSchema.extend({ ...ranked, ...raceStepFields, fault: z.string().optional() })),
+  steps: z.array(stepSchema.extend({ ...ranked, ...raceStepFields })),
   custody: z.array(custodySchema.extend(ranked)),
   connections: z.array(z.object({ text: z.string(), requests: z.array(stepSchema), ...ranked })),
   stateTable: stateTableSchema.optional(),

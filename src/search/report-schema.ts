@@ -5,7 +5,7 @@ import { guaranteeValues } from '../contract/index.ts';
 import { entryWaivers } from '../judge/gate.ts';
 import { faultClasses } from '../scenario/index.ts';
 import { evidenceSchema, stepSchema } from './evidence-schema.ts';
-import { failureSchema } from './failures/file-schema.ts';
+import { failureSchema, needsSchema } from './failures/file-schema.ts';
 import {
   findingKeySchema,
   findingSchema,
@@ -44,6 +44,7 @@ const failureReportSchema = z.object({
   findings: z.array(findingSchema),
   timeline: z.array(stepSchema),
   evidence: evidenceSchema.optional(),
+  needs: needsSchema.optional(),
   stuck: z.looseObject({ cause: z.string(), nodes: textsSchema, output: outputSchema }).nullable(),
   backlogs: z.array(backlogSchema),
   counts: messageCountsSchema,

@@ -1,6 +1,7 @@
 /** Collects the evidence for a finding in a trace of `chat-trace.ts`. */
-import { completeGuarantees, type Violation } from '../../src/contract/index.ts';
+import { completeGuarantees } from '../../src/contract/index.ts';
 import { explainFinding } from '../../src/explain/index.ts';
+import type { Finding } from '../../src/judge/index.ts';
 import type { Evidence, FailureReport } from '../../src/run/index.ts';
 import type { Trace } from '../../src/run/trace.ts';
 import { factsOf } from './block.ts';
@@ -18,7 +19,7 @@ export const stuck = { kind: 'stuck', property: 'liveness', check: 'cannot-recei
  * The steps follow `start`. Each entry is an event, 10 ms after the one before. The finding occurs in the last event.
  * A call to the disk has its index as its source line, and all other entries have line 1.
  */
-export function reportOf(steps: Steps, given: Partial<Violation>, ofTrace: Partial<Trace> = {}): FailureReport {
+export function reportOf(steps: Steps, given: Partial<Finding>, ofTrace: Partial<Trace> = {}): FailureReport {
   const entries = [start, ...steps].flat().map((entry, index) => {
     const source = { file: 'app.js', line: entry.diskArguments ? index : 1 };
     return entryWith({ event: index + 1, cause: index, atUs: index * 10_000, source, ...entry });
@@ -29,7 +30,7 @@ export function reportOf(steps: Steps, given: Partial<Violation>, ofTrace: Parti
   const key = { name: given.kind ?? 'exit' };
   const finding = { ...violationOf('all-or-nothing/undelivered', 'it fails'), key, event, atUs, ...given };
   const facts = { ...reportedFacts, guarantees: completeGuarantees({}), backlogs: [] };
-  return explainFinding(trace, facts, { ...finding, test: null, faults: [], waiver: null });
+  return explainFinding(trace, facts, { ...finding, faults: given.faults ?? [], test: null, waiver: null });
 }
 
 export function evidenceOf(...given: Parameters<typeof reportOf>): Evidence {

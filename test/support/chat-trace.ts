@@ -66,10 +66,10 @@ export const disk = (name: string, ...diskArguments: unknown[]): Entry => ({ nam
 export const writes = (data: string, file = 'log') => disk('write', file, 100, Buffer.from(data, 'latin1'));
 
 /** The server loses power, and with it the message in the file `log`. */
-export function losesWrite(id: string, { isNameLost = false, fileSystem = 'ext4' } = {}): Entry[] {
+export function losesWrite(id: string, { isNameLost = false, fileSystem = 'ext4', isLookedFor = true } = {}): Entry[] {
   const ranges = [{ before: Buffer.from(text(id)), after: Buffer.alloc(0) }];
   return [
     { what: 'power-loss', name: fileSystem === 'posix' ? fileSystem : undefined },
-    { what: 'data-loss', detail: { file: 'log', isNameLost, ranges } },
+    { what: 'data-loss', detail: { file: 'log', isNameLost, isLookedFor, ranges } },
   ];
 }

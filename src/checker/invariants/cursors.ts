@@ -59,7 +59,7 @@ class Cursors implements Property {
     const isAfterCursor = position > (cursor ?? 0);
     const mayDeliver = isAfterCursor || guarantees.delivery === 'at-least-once';
     if (skipped === undefined && mayDeliver) return;
-    const got = `${nameOf(node)} restarted and got ${id} (${formatPosition(cluster.log(room), position)})`;
+    const got = `${nameOf(node)} restarted and delivered ${id} (${formatPosition(cluster.log(room), position)})`;
     const finding = { nodes: [node], room, position, messageId: skipped ?? id };
     if (skipped !== undefined) report('replay-gap', { ...finding, description: `${got}, but skipped ${skipped}` });
     else report('before-cursor', { ...finding, description: `${got}, but had resumed after #${cursor ?? 0}` });

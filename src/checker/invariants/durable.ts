@@ -52,7 +52,7 @@ function durableFirst({ cluster, observes, nameOf, report }: Context): Property 
     applied: check('applied-before-durable', 'applied'),
     // If replicas report the messages that they apply, deliveries need no durability check: the `misplaced` check
     // already catches a message that is delivered before it is applied.
-    ...(!observes.has('applied') && { delivered: check('delivered-before-durable', 'got') }),
+    ...(!observes.has('applied') && { delivered: check('delivered-before-durable', 'delivered') }),
     outcome(node: NodeId, room: RoomId, messageId: MessageId, outcome) {
       if (outcome !== 'acknowledged' || cluster.durability.isDurable(messageId)) return;
       const description = `${messageId} was acknowledged to ${nameOf(node)} before a majority of disks had it`;

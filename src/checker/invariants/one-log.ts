@@ -139,8 +139,8 @@ class OneLog implements Property {
     // clients must agree with it only if the system claims a uniform total order.
     const isBinding = known !== undefined && guarantees.order.includes('total') && guarantees.uniform;
     if (!this.#reportsApplied && !isBinding) return;
-    const got = `${nameOf(node)} got ${messageId} as ${formatPosition(log, position)}`;
-    const description = `${got}, but the log has ${known ?? 'nothing'} there`;
+    const delivery = `${nameOf(node)} delivered ${messageId} as ${formatPosition(log, position)}`;
+    const description = `${delivery}, but the log has ${known ?? 'nothing'} there`;
     report('misplaced', { description, nodes: [node], room: log.name, position, messageId });
   }
 

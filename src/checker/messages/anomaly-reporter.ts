@@ -1,9 +1,11 @@
 /** Records and describes the anomalies that a single event shows, such as a duplicate or an altered message. */
 
-import type { MessageId, NodeId } from '../../contract/index.ts';
+import { escapeInvisible } from '../../base/escape.ts';
+import { countTimes } from '../../base/lists.ts';
+import type { NodeId } from '../../contract/index.ts';
 import type { Anomalies, Anomaly } from './anomalies.ts';
 import { describeDifference, firstDifference } from './difference.ts';
-import type { Receipt } from './events.ts';
+import type { MessageCopy, Receipt } from './events.ts';
 import type { Facts } from './exemptions.ts';
 import { type MessageName, type MessageRecord, nameOfMessage, never } from './records.ts';
 import { exemptionOfDuplicate, ruleAgainstDuplicates } from './repeats.ts';
@@ -25,12 +27,20 @@ export class AnomalyReporter {
   duplicateFlood: string | undefined;
   /** By client and message. */
   readonly #duplicateCounts = new Map<string, number>();
+  /** By client and message. Unlike the duplicates, these include the repeats that the guarantees allow. */
+  readonly #repeatCounts = new Map<string, number>();
   readonly #facts: Facts;
   readonly #anomalies: Anomalies;
 
   constructor(facts: Facts, anomalies: Anomalies) {
     this.#facts = facts;
     this.#anomalies = anomalies;
+  }
+
+  /** The client has delivered this message before. */
+  countRepeat({ id }: MessageRecord, node: NodeId): void {
+    const key = `${node} ${id}`;
+    this.#repeatCounts.set(key, (this.#repeatCounts.get(key) ?? 0) + 1);
   }
 
   /** `firstNode` is the client that received the message the first time. */
@@ -44,10 +54,13 @@ export class AnomalyReporter {
     if (receipt.type !== 'read') this.#countDuplicate(message, receipt);
     const { check, although } = ruleAgainstDuplicates(this.#facts);
     const describe = (name: string, who: string) => {
-      if (receipt.type === 'read')
-        return `${receipt.extent === 'final' ? 'the final' : 'a'} read of ${who} returns ${name} twice`;
-      if (firstNode === receipt.node) return `${who} got ${name} twice`;
-      return `both ${this.#facts.nameOfNode(firstNode)} and ${who} got ${name}`;
+      if (receipt.type === 'read') {
+        const times = countTimes(receipt.items.filter((item) => item.message === message.id).length);
+        return `${receipt.extent === 'final' ? 'the final' : 'a'} read of ${who} returns ${name} ${times}`;
+      }
+      if (firstNode !== receipt.node) return `both ${this.#facts.nameOfNode(firstNode)} and ${who} delivered ${name}`;
+      const repeatCount = this.#repeatCounts.get(`${receipt.node} ${message.id}`) ?? 1;
+      return `${who} delivered ${name} ${countTimes(1 + repeatCount)}`;
     };
     this.report(check, message, receipt, (name, who) => describe(name, who) + although);
   }
@@ -57,22 +70,23 @@ export class AnomalyReporter {
     const count = (this.#duplicateCounts.get(key) ?? 0) + 1;
     this.#duplicateCounts.set(key, count);
     if (count <= maxDuplicates) return;
-    this.duplicateFlood ??= `${this.#facts.nameOfNode(node)} got more than ${maxDuplicates} duplicates of ${id}`;
+    this.duplicateFlood ??= `${this.#facts.nameOfNode(node)} delivered more than ${maxDuplicates} duplicates of ${id}`;
   }
 
   reportNonMember(message: MessageRecord, receipt: Receipt): void {
     message.isMisdelivered = true;
     const lack = message.appliedSeq === never ? 'is not a member' : 'was not a member when the message was appended';
-    const text = (name: string, who: string) => `${who} got ${name} in ${receipt.room}, but ${lack}`;
+    const text = (name: string, who: string) => `${who} delivered ${name} in ${receipt.room}, but ${lack}`;
     this.report('delivered-to-non-member', message, receipt, text);
   }
 
   /** `message` is set if a message with this id was sent, but in another room. */
-  reportUnsent(id: MessageId, message: MessageRecord | undefined, receipt: Receipt): void {
+  reportUnsent(copy: MessageCopy, message: MessageRecord | undefined, receipt: Receipt): void {
     if (message !== undefined && receipt.type !== 'applied') message.isMisdelivered = true;
     const origin = message === undefined ? 'nobody sent it' : `it was sent in ${message.room.name}`;
-    const text = (name: string, who: string) => `${who} ${verbOf(receipt)} ${name} in ${receipt.room}, but ${origin}`;
-    this.report('never-broadcast', message ?? { id, isProbe: false }, receipt, text);
+    const text = (name: string, who: string) =>
+      `${who} ${verbOf(receipt)} ${message === undefined ? quoteUnsent(copy) : name} in ${receipt.room}, but ${origin}`;
+    this.report('never-broadcast', message ?? { id: copy.message, isProbe: false }, receipt, text);
   }
 
   reportAltered(message: MessageRecord, content: string, receipt: Receipt): void {
@@ -108,7 +122,19 @@ export class AnomalyReporter {
   }
 }
 
+const maxQuotedLength = 200;
+
+/**
+ * The id of a program's message is the first word of its text, so the id of a foreign text says little. A long text is
+ * not cut, because secrets are masked later, and a part of one would not be found.
+ */
+function quoteUnsent({ message: id, content }: MessageCopy): string {
+  if (!content?.startsWith(id)) return nameOfMessage(id);
+  if (content.length > maxQuotedLength) return `a long text that begins with ${nameOfMessage(id)}`;
+  return escapeInvisible(JSON.stringify(content));
+}
+
 function verbOf({ type }: Pick<Receipt, 'type'>): string {
   if (type === 'listed') return 'shows';
-  return type === 'applied' ? type : 'got';
+  return type === 'applied' ? type : 'delivered';
 }

@@ -111,7 +111,7 @@ const rows = {
   // Under `uniform: false`, clients that crash permanently may also have got m1.
   'sender-crashed': {
     state: 'not expected',
-    text: 'its sender crashed, and no correct client got it',
+    text: 'its sender crashed, and no correct client delivered it',
     applies: (miss, { clients }) => isUnacknowledged(miss) && clients.isOfCrashedPeer(miss.message),
   },
   // The system only guarantees delivery to connected clients, and a fault may have broken the connection:
@@ -146,7 +146,7 @@ const rows = {
   // 1. c1 sends m1, and never reports acknowledgements. 2. A server crashes. 3. c1 shows m1, and nobody else does.
   echo: {
     state: 'undecided',
-    text: 'only its sender got it, which may be a local echo',
+    text: 'only its sender delivered it, which may be a local echo',
     remedy: 'report `acknowledged` when the server accepts a message',
     applies: (miss, facts) =>
       miss.message.hasLateEcho &&

@@ -34,7 +34,7 @@ export class IntegrityCheck {
     const message = this.#messages.get(id);
     if (this.#changes.size > 0 && this.isPlaceholder(copy, receipt.room)) return undefined;
     if (message?.room.name !== receipt.room) {
-      this.#reporter.reportUnsent(id, message, receipt);
+      this.#reporter.reportUnsent(copy, message, receipt);
       return undefined;
     }
     if (content === undefined || content === message.content) return message;
@@ -85,7 +85,7 @@ export class IntegrityCheck {
   checkPlaceholders(ids: readonly MessageId[], receipt: Receipt): void {
     const strangers = ids.filter((id) => !this.#messages.has(id));
     const surplus = strangers.at(this.#maxPlaceholdersIn(this.#store.room(receipt.room)));
-    if (surplus !== undefined) this.#reporter.reportUnsent(surplus, undefined, receipt);
+    if (surplus !== undefined) this.#reporter.reportUnsent({ message: surplus }, undefined, receipt);
   }
 
   /**

@@ -3,7 +3,7 @@
  * and order, from the changed index on. A list may lack messages for a while, because pages load in any order. After
  * recovery, it must have all expected messages from its oldest entry onward.
  */
-import { itemAt } from '../../base/lists.ts';
+import { countTimes, itemAt } from '../../base/lists.ts';
 import { getOrCreate } from '../../base/maps.ts';
 import type { NodeId } from '../../contract/index.ts';
 import type { Anomalies, Anomaly } from './anomalies.ts';
@@ -224,7 +224,8 @@ export class ListCheck {
       this.#anomalies.exempt('duplicated', message, exemption);
       return;
     }
-    const description = `${this.#facts.nameOfNode(node)} shows ${nameOfMessage(message.id)} twice${although}: ${list.describe(message)}`;
+    const times = countTimes(list.entries.filter((entry) => entry.message === message).length);
+    const description = `${this.#facts.nameOfNode(node)} shows ${nameOfMessage(message.id)} ${times}${although}: ${list.describe(message)}`;
     const describe = () => ({ description, nodes: [node] });
     this.#anomalies.add({ check, message, room, seq, describe });
   }

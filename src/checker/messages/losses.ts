@@ -474,7 +474,7 @@ export class LossCheck {
     const others = holders.some(({ node }) => this.#facts.clients.isStopped(node)) ? 'correct ' : 'other ';
     const noun = message.isMisdelivered ? 'member' : 'client';
     return {
-      description: `${subject}, and no ${holders.length > 0 ? others : ''}${noun} ever got it${inRoomOf(message)}`,
+      description: `${subject}, and no ${holders.length > 0 ? others : ''}${noun} ever delivered it${inRoomOf(message)}`,
       nodes: isGivenUp({ message }) ? [message.sender, ...receivers] : [...receivers, message.sender],
     };
   }
@@ -488,11 +488,11 @@ export class LossCheck {
       const [correct] = clients.isStopped(firstReceiver) ? clients.correctReceiversOf(message) : [];
       const observer = correct?.node ?? firstReceiver;
       const when = clients.isStopped(observer) || clients.dependsOnDisks(message) ? ' before it crashed' : '';
-      const description = `${nameOfNode(node)} never got ${name}${inRoomOf(message)}, which ${nameOfNode(observer)} got${when}`;
+      const description = `${nameOfNode(node)} never delivered ${name}${inRoomOf(message)}, which ${nameOfNode(observer)} delivered${when}`;
       return { description, nodes: [node, observer] };
     }
     const server = this.stored.get(message);
-    const lack = guarantees.to === 'one' ? 'no consumer ever got it' : `${nameOfNode(node)} never got it`;
+    const lack = guarantees.to === 'one' ? 'no consumer ever delivered it' : `${nameOfNode(node)} never delivered it`;
     return {
       description: `${name} ${describeCopy(message, server, this.#facts)}, but ${lack}${inRoomOf(message)}`,
       nodes: [...receivers, server],

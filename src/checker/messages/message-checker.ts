@@ -445,6 +445,7 @@ export class MessageChecker {
     if (receiver.state === 'leaving') this.#removals.check(version, receiver, event);
     // A client that reports single deliveries may deliver the message again for each edit. That is not a duplicate.
     if (isRepeat && version !== message) return;
+    if (!isFirst) this.#reporter.countRepeat(message, node);
     if (!message.isProbe) this.deliveryCount++;
     const consumer = this.#options.guarantees.to === 'one' ? message.firstReceiver : undefined;
     const earlierReceiver = isRepeat ? node : consumer;

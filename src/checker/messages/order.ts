@@ -187,9 +187,9 @@ export class OrderCheck {
     const { claim, earlier } = inversion;
     const describe = () => {
       const { conflict, other } = this.#conflictOf(placement, inversion, undefined);
-      const got = `${nameOfNode(node)} got ${nameOfMessage(earlier.id)} without ${nameOfMessage(message.id)}`;
+      const delivery = `${nameOfNode(node)} delivered ${nameOfMessage(earlier.id)} without ${nameOfMessage(message.id)}`;
       const end = clients.isStopped(node) ? ' before it crashed' : '';
-      return { description: `${got}${end}, but ${conflict}`, nodes: [node, other] };
+      return { description: `${delivery}${end}, but ${conflict}`, nodes: [node, other] };
     };
     // No single event shows the gap.
     return { check: checkOfClaim[claim], message, related: earlier, room: message.room.name, seq: undefined, describe };
@@ -246,7 +246,7 @@ export class OrderCheck {
     const describe = () => {
       const { conflict, other } = this.#conflictOf(placement, shown, list);
       const late = nameOfMessage(message.id);
-      const action = list ? `shows ${late} below` : `got ${late} after`;
+      const action = list ? `shows ${late} below` : `delivered ${late} after`;
       const text = `${this.#facts.nameOfNode(node)} ${action} ${nameOfMessage(shown.earlier.id)}, but ${conflict}`;
       return { description: list ? `${text}: ${list.excerpt}` : text, nodes: [node, other] };
     };
@@ -270,15 +270,15 @@ export class OrderCheck {
       if (claim === 'per-sender') return { conflict: `${nameOfNode(sender)} sent ${late} first` };
       const gotSeq = message.room.receiverOf(sender)?.deliveries.get(message);
       const cause = gotSeq !== undefined && gotSeq < earlier.sentSeq ? late : `a message that follows ${late}`;
-      return { conflict: `${nameOfNode(sender)} had got ${cause} before it sent ${early}`, other: sender };
+      return { conflict: `${nameOfNode(sender)} had delivered ${cause} before it sent ${early}`, other: sender };
     }
     if (descends) return { conflict: `${late} does not have a higher position` };
     if (list?.observer !== undefined)
       return { conflict: `${nameOfNode(list.observer)} shows ${late} first`, other: list.observer };
     const counts = (each: Receiver) => !each.showsList && (guarantees.uniform || !clients.isStopped(each.node));
     const other = receivers.find((each) => counts(each) && hasInOrder(each, message, earlier))?.node;
-    if (other === node) return { conflict: 'it had received them in the opposite order before' };
-    if (other !== undefined) return { conflict: `${nameOfNode(other)} got ${late} first`, other };
+    if (other === node) return { conflict: 'it had delivered them in the opposite order before' };
+    if (other !== undefined) return { conflict: `${nameOfNode(other)} delivered ${late} first`, other };
     return {
       conflict: `other ${receivers.some(({ showsList }) => showsList) ? 'lists' : 'deliveries'} put ${late} first`,
     };

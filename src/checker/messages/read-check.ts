@@ -211,7 +211,7 @@ export class ReadCheck {
     const when = isAfterFinalCrash ? ' after the final crash of all servers' : '';
     const reader = nameOfNode(read.node);
     const lack = read.isReplay
-      ? `${reader} did not get it again when tutti restarted ${reader} at the end`
+      ? `${reader} did not deliver it again when tutti restarted ${reader} at the end`
       : `the final read of ${reader} lacks it${when}`;
     const takenSeq = this.#historyLosses.takenSeqOf(message);
     this.#reporter.report(

@@ -72,7 +72,7 @@ export class RemovalCheck {
     }
     const room = message.room.name;
     const name = `${isChange(version) ? `${nameOfVersion(version)} of ` : ''}${nameOfMessage(message.id)}`;
-    const description = `${nameOfNode(node)} got ${name}, which was sent after its removal from ${room} was acknowledged`;
+    const description = `${nameOfNode(node)} delivered ${name}, which was sent after its removal from ${room} was acknowledged`;
     const related = { id: removal.id, isProbe: false };
     this.#anomalies.add({
       check: 'excluded',

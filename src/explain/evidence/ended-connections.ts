@@ -1,5 +1,6 @@
 /** Lists what is special about ended connections: the requests that no later one has, and an end that was never seen. */
 import { groupBy, lastOf } from '../../base/lists.ts';
+import type { NodeId } from '../../contract/index.ts';
 import type { ConnectionNote, TimelineStep } from '../../run/evidence.ts';
 import { type Connection, connectionsOf, endOf, isHttp, isRoutine } from '../graph/connections.ts';
 import { carriesMessage } from '../graph/routes.ts';
@@ -58,8 +59,28 @@ export function connectionNotesOf(scope: Scope, ended: readonly EndedConnection[
   return links.flatMap((same) => {
     const unseen = same.findLast(({ isUnseen, commands }) => isUnseen && commands.length > 0);
     if (unseen !== undefined) return unseenEndNote(scope, unseen);
-    return scope.isMissing ? unrepeatedNote(scope, same) : [];
+    const needed = same.filter((connection) => isOfMissingHop(scope, connection));
+    return needed.length > 0 ? unrepeatedNote(scope, needed) : [];
   });
+}
+
+/**
+ * Whether the message has reached one end of the connection, and was expected at the other. That is so on the path of an
+ * earlier message, at the target, and where a subscriber has connected to a node that has the message.
+ */
+function isOfMissingHop(scope: Scope, { opener, acceptor }: Connection): boolean {
+  const { graph, path, target, links, missingLink, isMissing, hasWorked, endIndex } = scope;
+  if (!isMissing) return false;
+  if (path === undefined) return graph.isAt(opener, target);
+  const isOn = (ends: readonly NodeId[]) =>
+    [opener, acceptor].every((node) => ends.some((end) => graph.areAlike(end, node)));
+  if (missingLink !== undefined && isOn(missingLink)) return true;
+  const hasMessage = (node: NodeId) =>
+    (graph.isAt(node, path.sender) && (node !== target || path.hops.length === 0)) ||
+    path.hops.some(({ to, readIndex = endIndex }) => to === node && readIndex < endIndex && !graph.isAt(to, target));
+  if (hasMessage(opener) === hasMessage(acceptor)) return false;
+  if (!hasWorked) return hasMessage(acceptor) || graph.isClient(opener);
+  return links.some(({ ends }) => isOn(ends));
 }
 
 function unseenEndNote(scope: Scope, { opener, acceptor, endIndex, commands }: EndedConnection): ConnectionNote {

@@ -6,25 +6,20 @@ import { deliveredId, type SourceLine } from '../../simulator/index.ts';
 import { type Conflict, conflictOf, disputeOf, hasTable } from '../conflict/conflict.ts';
 import { connectionsOf, isRoutine } from '../graph/connections.ts';
 import { earlyEffectIndexOf, isAboutLateCopy } from '../late-copy.ts';
-import { endOfFault, isExit, nounOfFault } from '../rows/faults.ts';
+import { endOfFault, isExit } from '../rows/faults.ts';
 import { type Line, linesAt, stepOf } from '../rows/lines.ts';
+import { describeWrites } from '../rows/writes.ts';
 import { tableOf } from '../state-table.ts';
 import { type Subject, violatingIndexOf } from '../subject.ts';
 import { alterationLines } from './alteration.ts';
 import { custodyOf, storageLinesOf } from './custody.ts';
 import { connectionNotesOf, endedConnectionsOf } from './ended-connections.ts';
-import {
-  faultsOf,
-  holdsAndLeavesOf,
-  printedLinesOf,
-  rareEventsOf,
-  requestsOf,
-  stateDropsIn,
-  triggersOf,
-} from './events.ts';
+import { rareEventsOf, requestsOf, stateDropsIn, triggersOf } from './events.ts';
+import { clockStepsOf, faultNounsOf, faultsOf, holdsOf } from './faults.ts';
 import { recordedCauseOf } from './fix.ts';
 import { pathTableOf } from './path-table.ts';
 import { forkPaths, isAboutChange, type Paths, pathsOf, stepsIn } from './paths.ts';
+import { printedLinesOf } from './printed.ts';
 import { headingOf, heldLineOf, inColumns, type Race, raceOf } from './race.ts';
 import { isDuringRace, raceCandidatesOf } from './race-rows.ts';
 import { type Candidate, type Scope, scopeOf, Tier } from './scope.ts';
@@ -79,15 +74,19 @@ export function evidenceOf(subject: Subject): {
     ofMessage !== undefined &&
     (hasStates || !(isAboutChange(ofMessage) || ['out-of-order', 'altered'].includes(finding.kind ?? '')));
   // A state table with two rivals shows where they enter and leave.
-  const tierOfCustody = hasStates && dispute !== undefined ? Tier.near : Tier.faultOrError;
+  const tierOfCustody = hasStates && dispute !== undefined ? Tier.near : Tier.decisive;
   // The clients of a race end their connections on purpose. But a fix refers to its note.
   const notes = race && cause?.fix === undefined ? [] : connectionNotesOf(scope, ended);
-  const tagged = steps.map((step) => marked({ ...step, actor: step.actor + tagOf(step.index ?? -1) }));
+  const tagged = [
+    ...clockStepsOf(scope),
+    ...steps.map((step) => marked({ ...step, actor: step.actor + tagOf(step.index ?? -1) })),
+  ];
   const evidence: Evidence = {
+    faults: faultNounsOf(scope),
     sentences: sentencesOf(scope, dispute, tabled),
     paths: table && { ...table, rows: table.rows.map(marked) },
     ...(race && { race: headingOf(graph, race) }),
-    steps: race ? inColumns(graph, race, tagged) : tagged,
+    steps: race ? inColumns(race, tagged) : tagged,
     custody: (hasCustody ? custodyOf(ofMessage, scope.nodes) : []).map(({ isNotable, ...line }, nth) => {
       return { ...line, rank: rankOf(isNotable ? tierOfCustody : Tier.far, nth) };
     }),
@@ -138,12 +137,24 @@ function candidatesOf(scope: Scope, paths: Paths, hasStates: boolean): readonly 
     hasStates || hasLateCopy ? [] : [triggersOf, stateDropsIn, rareEventsOf, connectionEventsOf, exchangesOf];
   const candidates: Candidate[] = [
     { tier: Tier.path, lines: always },
-    { tier: hasStates ? Tier.near : Tier.faultOrError, lines: storage },
-    ...[faultsOf, holdsAndLeavesOf, printedLinesOf, requestsOf, ...traffic].flatMap((select) => select(scope)),
+    { tier: hasStates ? Tier.near : Tier.decisive, lines: storage },
+    ...[faultsOf, holdsOf, printedLinesOf, requestsOf, ...traffic].flatMap((select) => select(scope)),
     ...(hasStates ? mentionsAfterFocus(scope) : mentionsOf(scope)),
   ];
   const isInTable = ({ index }: Line) => paths.columns !== undefined && shown.has(index);
-  return candidates.map(({ tier, lines }) => ({ tier, lines: lines.filter((line) => !isInTable(line) || line.text) }));
+  return [
+    ...candidates.map(({ tier, lines }) => ({ tier, lines: lines.filter((line) => !isInTable(line) || line.text) })),
+    ...controlWritesOf(scope, paths),
+  ];
+}
+
+/** A row of the table that says `never` quotes nothing. So the writes of the earlier message get rows of their own. */
+function controlWritesOf({ graph }: Scope, { rows }: Paths): readonly Candidate[] {
+  return rows.flatMap(({ left, absence }) => {
+    if (absence === undefined || left?.hop === undefined) return [];
+    const text = describeWrites(graph, [left.hop], [left.path.id]);
+    return text === left.path.id ? [] : { tier: Tier.near, lines: [{ index: left.index, text }] };
+  });
 }
 
 /** The two operations replace the table of two paths and the traffic. A full block keeps the rows nearest to the hold. */
@@ -154,9 +165,9 @@ function raceStepsOf(scope: Scope, paths: Paths, race: Race): readonly RankedSte
     ({ kind, path }) => (kind === 'write' || kind === 'report') && followed.includes(path.id),
   );
   const violation = violatingIndex === undefined ? [] : [violationLine(scope, violatingIndex)];
-  const errors = [faultsOf, printedLinesOf]
-    .flatMap((select) => select(scope))
-    .filter(({ lines }) => lines.some(({ index }) => index === violatingIndex || isDuringRace(scope, race, index)));
+  const printed = printedLinesOf(scope).filter(({ lines }) =>
+    lines.some(({ index }) => isDuringRace(scope, race, index)),
+  );
   const lastIndex = Math.min(race.releaseIndex, violatingIndex ?? graph.entries.length - 1);
   const steps = rankedSteps({ ...scope, focusIndex: race.holdIndex, shown: new Set([lastIndex]) }, [
     { tier: Tier.path, lines: [...violation, ...alterationLines(scope, paths)] },
@@ -165,7 +176,8 @@ function raceStepsOf(scope: Scope, paths: Paths, race: Race): readonly RankedSte
       race,
       ofPaths.map(({ index }) => index),
     ),
-    ...errors,
+    ...faultsOf(scope),
+    ...printed,
   ]);
   const absence = violatingIndex === undefined ? absenceOf(scope) : undefined;
   return absence === undefined ? steps : [...steps.filter(({ atUs }) => atUs <= absence.atUs), absence];
@@ -176,7 +188,7 @@ function absenceOf({ graph, finding, path, target, isMissing }: Scope): RankedSt
   if (!isMissing || path === undefined || !graph.isClient(target) || graph.lacksStartOf(path)) return undefined;
   const { atUs, event } = finding;
   if (path.deliveries.some(({ node, index }) => node === target && graph.timeOf(index) <= atUs)) return undefined;
-  return { atUs, event, actor: graph.nameOf(target), text: `has not got ${path.id}`, mark: 'violation', rank: 0 };
+  return { atUs, event, actor: graph.nameOf(target), text: `has not delivered ${path.id}`, mark: 'violation', rank: 0 };
 }
 
 function violationLine({ graph, finding, path, isMissing }: Scope, index: number): Line {
@@ -189,11 +201,11 @@ function violationLine({ graph, finding, path, isMissing }: Scope, index: number
 /** Returns the rows in order of time. If several candidates select one entry, the most important one decides its rank. */
 function rankedSteps(scope: Scope, candidates: readonly Candidate[]): readonly RankedStep[] {
   const { graph, followed, focusIndex, endIndex, shown } = scope;
-  const indices = candidates.flatMap(({ tier, lines }) => (tier === Tier.faultOrError ? lines : []));
+  const faults = candidates.flatMap(({ tier, lines }) => (tier === Tier.path ? lines : []));
   const anchors = [focusIndex, ...[...shown].filter((index) => index > focusIndex && index < endIndex)];
-  const recoveries = indices.map(({ index }) => endOfFault(graph, index) ?? index);
-  const distanceOf = ({ tier, lines }: Candidate) => {
-    const times = [...anchors, ...(tier === Tier.faultOrError ? [] : recoveries)].map((index) => graph.timeOf(index));
+  const recoveries = faults.flatMap(({ index }) => endOfFault(graph, index) ?? []);
+  const distanceOf = ({ lines }: Candidate) => {
+    const times = [...anchors, ...recoveries].map((index) => graph.timeOf(index));
     return Math.min(...lines.flatMap(({ index }) => times.map((atUs) => Math.abs(graph.timeOf(index) - atUs))));
   };
   const sorted = candidates
@@ -202,6 +214,8 @@ function rankedSteps(scope: Scope, candidates: readonly Candidate[]): readonly R
     .sort((one, other) => one.tier - other.tier || one.distanceUs - other.distanceUs)
     .slice(0, maxCandidates);
   const lines = sorted.flatMap(({ tier, lines }, nth) => lines.map((line) => ({ ...line, rank: rankOf(tier, nth) })));
+  const lastIndex = Math.min(endIndex - 1, violatingIndexOf(scope) ?? endIndex);
+  const namesMessage = (text: string) => graph.idsIn(text).some((id) => followed.includes(id));
   // One write to the output can have several errors.
   const keyOf = ({ index, text }: Line) =>
     graph.writtenAt(index) || graph.at(index).name !== 'printed' ? index : `${index} ${text}`;
@@ -209,9 +223,9 @@ function rankedSteps(scope: Scope, candidates: readonly Candidate[]): readonly R
     .map((same) => {
       const [{ index, rank }] = same;
       const line = same.find(({ text, remark }) => text ?? remark) ?? same[0];
-      const step = stepOf(graph, line, followed);
-      return { ...step, index, rank, ...(step.mark === 'fault' && { fault: nounOfFault(graph.at(index)) }) };
+      return { ...stepOf(graph, line, followed), index, rank };
     })
+    .filter(({ index, text, rank }) => rank === 0 || index <= lastIndex || namesMessage(text))
     .sort((one, other) => one.index - other.index);
 }
 

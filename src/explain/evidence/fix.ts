@@ -22,13 +22,20 @@ export function recordedCauseOf(subject: MessageSubject, ended: readonly EndedCo
   return subject.isMissing ? (lostWriteOf(subject) ?? unseenEndOf(subject, ended)) : undefined;
 }
 
-/** Applies if no server has a copy left, and a power loss took the last one. */
+/**
+ * Applies if no server has a copy left, and a power loss took the last one from a file that a program has looked for
+ * since. Other files, such as an access log, have the message by coincidence.
+ */
 function lostWriteOf(subject: MessageSubject): RecordedCause | undefined {
   const { graph, path, endIndex } = subject;
   const writers = new Set(diskWritesOf(graph, path.id).map((index) => graph.at(index).node));
-  const copies = [...writers].flatMap((node) =>
-    graph.isOnlyClient(node) ? [] : copiesOf(graph, path, node, endIndex),
-  );
+  const isMissed = (copy: Copy) => {
+    const loss = graph.entries[dataLossOf(graph, copy) ?? -1];
+    return loss?.what !== 'data-loss' || loss.detail.isLookedFor === true;
+  };
+  const copies = [...writers]
+    .flatMap((node) => (graph.isOnlyClient(node) ? [] : copiesOf(graph, path, node, endIndex)))
+    .filter(isMissed);
   const endOf = (copy: Copy) => dataLossOf(graph, copy) ?? copy.endIndex ?? endIndex;
   if (copies.length === 0) return undefined;
   const last = lastOf(copies.toSorted((one, other) => endOf(one) - endOf(other)));

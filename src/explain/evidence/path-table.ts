@@ -1,12 +1,11 @@
 /** Puts two aligned paths into words. The table blames nobody. */
-import { defined } from '../../base/assert.ts';
+import { itemAt } from '../../base/lists.ts';
 import type { PathTable } from '../../run/evidence.ts';
 import type { HopGraph } from '../graph/hop-graph.ts';
-import { nounOfFault } from '../rows/faults.ts';
 import { describeEntry, stepOf } from '../rows/lines.ts';
-import { describeWrites, joinedTextOf, maxTextLength } from '../rows/writes.ts';
+import { describeWrites, joinedTextOf } from '../rows/writes.ts';
 import type { Subject } from '../subject.ts';
-import { contrast, shapeOf } from '../trace/contrast.ts';
+import { shapeOf } from '../trace/contrast.ts';
 import { formatTime } from '../trace/describe.ts';
 import type { PathRow, PathStep, Paths } from './paths.ts';
 
@@ -23,13 +22,12 @@ export function pathTableOf(
     .flatMap((row) => withEqualShapes(subject, row))
     .map((row) => {
       const { left, right, absence } = row;
-      const { index, path } = defined(right ?? left, 'a step of the row');
+      const { index, path } = itemAt(stepsOfRow(row), 0);
       const isShared = left?.index === right?.index && left?.kind !== 'report';
       const line = { index, text: textOf(subject, row), remark: remarkOf(subject, row) };
       const step = stepOf(graph, line, [path.id]);
       return {
         ...step,
-        ...(step.mark === 'fault' && { fault: nounOfFault(graph.at(index)) }),
         cells: [cellOf(left), isShared ? 'same' : (absence ?? cellOf(right))],
       };
     });
@@ -37,16 +35,14 @@ export function pathTableOf(
 }
 
 /**
- * One row can stand for two steps only if they come from one line of code and differ in nothing but their values. A
- * packet of an earlier message that differs more is left out, because the packets of a protocol are long.
+ * One row can stand for two steps only if they come from one line of code, and their writes differ in nothing but
+ * values. A packet of an earlier message that differs more is left out, because the packets of a protocol are long.
  */
 function withEqualShapes({ graph, isMissing }: Subject, row: PathRow): readonly PathRow[] {
   const { left, right } = row;
   if (left === undefined || right === undefined) return [row];
   const shapeOfStep = (step: PathStep) =>
-    step.kind === 'write' && step.hop
-      ? shapeOf(joinedTextOf(graph, [step.hop]))
-      : anonymousTextOf(graph, step).replace(/(, at position |#)\d+$/, '');
+    step.kind === 'write' && step.hop ? shapeOf(joinedTextOf(graph, [step.hop])) : anonymousTextOf(graph, step);
   const [one, other] = [left, right].map(({ index }) => graph.at(index).source);
   // A long run has source lines only for some of its entries.
   const isUnrecorded = graph.trace.firstEvent > 0 && (one === undefined || other === undefined);
@@ -56,15 +52,24 @@ function withEqualShapes({ graph, isMissing }: Subject, row: PathRow): readonly 
   return isMissing && isPacket ? [{ right }] : [{ left }, { right }];
 }
 
-function textOf({ graph }: Subject, { left, right }: PathRow): string {
-  const step = defined(right ?? left, 'a step of the row');
+/** The later step comes first, and stands for the row. */
+function stepsOfRow({ left, right }: PathRow): readonly PathStep[] {
+  return [right ?? [], left ?? []].flat().sort((one, other) => other.index - one.index);
+}
+
+/** A step that a message has not made quotes nothing of the other message. */
+function textOf({ graph }: Subject, row: PathRow): string {
+  const { left, right, absence } = row;
+  const steps = stepsOfRow(row);
+  const step = itemAt(steps, 0);
   const { kind, hop } = step;
-  const ids = [...new Set([left, right].flatMap((each) => each?.path.id ?? []))];
-  const owner = ids.length > 1 ? left?.path.id : undefined;
-  if (kind === 'write' && hop !== undefined) return describeWrites(graph, [hop], ids, right && left?.hop, owner);
-  if (owner !== undefined && left?.index === step.index) return describeEntry(graph, step.index, ids).text;
-  const earlier = right && left && anonymousTextOf(graph, left);
-  return contrast(anonymousTextOf(graph, step), { earlier, owner, keep: [], maxLength: maxTextLength });
+  const ids = [...new Set(steps.map(({ path }) => path.id))];
+  if (absence !== undefined && hop !== undefined)
+    return hop.content instanceof Uint8Array ? 'writes it' : `sends it in ${hop.content.kind}`;
+  if (absence !== undefined) return anonymousTextOf(graph, step).replace(/ it\b.*/, ' it');
+  if (kind === 'write' && hop !== undefined) return describeWrites(graph, [hop], ids, steps[1]?.hop);
+  if (ids.length > 1 && left?.index === right?.index) return describeEntry(graph, step.index, ids).text;
+  return anonymousTextOf(graph, step);
 }
 
 /** The heading of a column names its message. */

@@ -35,6 +35,8 @@ export interface Paths {
   /** Undefined for a single path, whose steps are on the right. */
   readonly columns: readonly [string, string] | undefined;
   readonly rows: readonly PathRow[];
+  /** Whether the left path belongs to an earlier message that has arrived. */
+  readonly hasControl?: true;
 }
 
 type Report = Pick<Delivery, 'node' | 'index'>;
@@ -148,13 +150,14 @@ function besideEarlierMessage(subject: MessageSubject): Paths {
   if (earlier === undefined)
     return singlePath(arrival ? stepsTo(graph, path, arrival) : stepsOf(graph, path, furthestChain(subject)));
   const columns = [lastOf(earlier).path.id, path.id] as const;
-  if (arrival !== undefined) return { columns, rows: align(earlier, stepsTo(graph, path, arrival)) };
+  if (arrival !== undefined) return { columns, rows: align(earlier, stepsTo(graph, path, arrival)), hasControl: true };
   const { chain, doneCount } = progressAlong(subject, earlier);
   const isTelling = ({ left, right }: PathRow) =>
     right !== undefined || (left?.kind === 'request' && describeUnusual(left.path) !== '');
   const done = align(earlier.slice(0, doneCount), stepsOf(graph, path, chain)).filter(isTelling);
   const rest = earlier.slice(doneCount).filter(({ kind }) => kind === 'write' || kind === 'report');
-  return { columns, rows: [...done, ...rest.map((left) => ({ left, absence: absenceOf(subject, left) }))] };
+  const absent = rest.map((left) => ({ left, absence: absenceOf(subject, left) }));
+  return { columns, rows: [...done, ...absent], hasControl: true };
 }
 
 /** A member that finds a message only by reading the history has still missed its delivery. */

@@ -107,8 +107,8 @@ function tierOf(scope: Scope, race: Race, index: number): Tier | undefined {
   const write = tellingWriteAt(scope, index);
   if (write === undefined) return isOfPair ? tierOfStep(scope, race, index) : undefined;
   const isToTarget = graph.isAt(write.to, target) && write.ids.length > 0;
-  if (isToTarget && write.ids.some(isOfRace)) return Tier.faultOrError;
-  if (isOfPair && write.isRequest && write.ids.length > 0) return Tier.faultOrError;
+  if (isToTarget && write.ids.some(isOfRace)) return Tier.decisive;
+  if (isOfPair && write.isRequest && write.ids.length > 0) return Tier.decisive;
   const isFetched = write.ids.some(isOfRace) && operations.requestOf(write) !== undefined;
   if (isOfPair && (write.isRequest || isToTarget || isFetched)) return Tier.message;
   if (isOfPair) return graph.isOnlyClient(write.to) ? Tier.far : Tier.near;
@@ -124,11 +124,11 @@ function isOfLaterCatchUp({ graph, endIndex }: Scope, { operations, pair, catchU
 }
 
 function tierInCatchUp(scope: Scope, race: Race, index: number): Tier | undefined {
-  if (index === race.catchUp?.index) return Tier.faultOrError;
+  if (index === race.catchUp?.index) return Tier.decisive;
   const write = tellingWriteAt(scope, index);
   if (write === undefined) return undefined;
   const isHistory = write.ids.length > 0 && requestAt(scope, race, index) !== undefined;
-  return isHistory ? Tier.faultOrError : Tier.far;
+  return isHistory ? Tier.decisive : Tier.far;
 }
 
 function tellingWriteAt({ graph }: Scope, index: number): Transfer | undefined {

@@ -25,7 +25,7 @@ export interface Race {
  * Returns the last race in which an operation is about a message of the finding, or else the last one with the target's
  * catch-up. A finding after a fault has no race, because its block must show that fault.
  */
-export function raceOf({ graph, finding, followed, target }: Scope): Race | undefined {
+export function raceOf({ graph, finding, followed, target, hasWorked, startIndex }: Scope): Race | undefined {
   if (finding.faults.length > 0) return undefined;
   const endIndex = graph.endOf(finding.event);
   const holds = graph.entries.flatMap(({ what }, index) => (what === 'hold' && index < endIndex ? index : []));
@@ -44,6 +44,8 @@ export function raceOf({ graph, finding, followed, target }: Scope): Race | unde
       const held = operations.at(holdIndex);
       if (held === undefined) continue;
       const releaseIndex = releaseIndexOf(graph, operations, holdIndex);
+      // A message that was sent after the race has still arrived.
+      if (isTied === ties[1] && hasWorked && releaseIndex <= startIndex) continue;
       const running = graph.entries.slice(holdIndex, releaseIndex).map((_, nth) => operations.at(holdIndex + nth));
       const others = running.filter((each) => each !== undefined).filter((each) => each !== held);
       const other = others.find(isTied) ?? (isTied(held) ? others[0] : undefined);
@@ -94,21 +96,15 @@ function serverOf(graph: HopGraph, { operations }: Race, operation: ClientOperat
   return graph.transfers.find(isFirst)?.to;
 }
 
-/** Puts each row into its column. The heading names the client and the server, so their requests need no actor. */
-export function inColumns(graph: HopGraph, race: Race, steps: readonly RankedStep[]): readonly RankedStep[] {
+export function inColumns(race: Race, steps: readonly RankedStep[]): readonly RankedStep[] {
   const { operations, pair, holdIndex, releaseIndex } = race;
-  const servers = pair.map((operation) => serverOf(graph, race, operation));
   return steps.map((step) => {
     const { index = -1, mark } = step;
-    const operation = mark === undefined ? operations.at(index) : undefined;
+    const operation = mark !== 'violation' ? operations.at(index) : undefined;
     const column = operation === undefined ? -1 : pair.indexOf(operation);
-    const write = graph.writtenAt(index);
-    const server = write && (graph.isClient(write.from) ? write.to : write.from);
-    const isNamed = write?.isRequest && server === servers[column];
     return {
       ...step,
       ...(column >= 0 && { column }),
-      ...(isNamed && { actor: '' }),
       ...(holdIndex <= index && index < releaseIndex && { isDuringHold: true }),
     };
   });

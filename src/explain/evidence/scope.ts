@@ -1,20 +1,25 @@
 /** The part of a run in which the evidence looks for events, and the order in which a full block keeps them. */
 import { lastOf } from '../../base/lists.ts';
 import type { MessageId, NodeId } from '../../contract/index.ts';
+import type { TraceEntry } from '../../simulator/index.ts';
 import type { Line } from '../rows/lines.ts';
 import { isAcknowledged, type Subject } from '../subject.ts';
 import { type PathStep, type Paths, stepsIn } from './paths.ts';
 
 /** A full block keeps the lower tiers. Within a tier, it keeps the rows that are nearest in time to the paths. */
 export const Tier = {
-  /** The paths and the violation. These always stay. */
+  /** The paths, the violation, and the faults. These always stay. */
   path: 0,
-  faultOrError: 1,
+  /** The losses of the message from files and states, and the main steps of a race. */
+  decisive: 1,
+  /** The requests of the target, with their answers. */
+  request: 2,
+  printed: 3,
   /** The other events that name the message. */
-  message: 2,
+  message: 4,
   /** The events at the place where the message has stopped. */
-  near: 3,
-  far: 4,
+  near: 5,
+  far: 6,
 } as const;
 
 export type Tier = (typeof Tier)[keyof typeof Tier];
@@ -36,10 +41,14 @@ export interface Scope extends Subject {
   readonly startIndex: number;
   /** Whether an earlier message has reached the target, so that the system worked until the start. */
   readonly hasWorked: boolean;
+  /** Whether the paths are a table, apart from the other rows. */
+  readonly hasTable: boolean;
   /** The nodes on the paths, and those of the finding. */
   readonly nodes: readonly NodeId[];
   /** The links of the paths. A `near` one is at or after the focus. */
   readonly links: readonly { readonly ends: readonly [NodeId, NodeId]; readonly isNear: boolean }[];
+  /** The first link of the earlier message that the missing one has not taken. */
+  readonly missingLink: readonly NodeId[] | undefined;
   /** From this entry on, the sender has no more part in the finding, unless it is the target. */
   readonly acknowledgedIndex: number;
 }
@@ -66,6 +75,7 @@ export function scopeOf(
     );
   });
   const ends = [target, ...finding.nodes.slice(0, 2), ...steps.flatMap(({ from, to }) => [from, to])];
+  const absent = paths.rows.find(({ absence, left }) => absence !== undefined && left?.kind === 'write')?.left;
   const focusIndex = focus?.index ?? defaultFocus;
   const outcomeIndex = path && isAcknowledged(graph, path) ? graph.outcomes.get(path.id) : undefined;
   return {
@@ -74,9 +84,11 @@ export function scopeOf(
     shown: new Set(steps.map(({ index }) => index)),
     focusIndex,
     startIndex: Math.min(focusIndex, path?.sentIndex ?? 0, ...steps.map(({ index }) => index)),
-    hasWorked: paths.columns !== undefined,
+    hasWorked: paths.hasControl === true,
+    hasTable: paths.columns !== undefined,
     nodes: [...new Set(ends.flatMap((node) => [node, graph.processOf(node)]))],
     links,
+    missingLink: absent && [absent.from, absent.to],
     acknowledgedIndex: outcomeIndex ?? endIndex,
   };
 }
@@ -97,4 +109,14 @@ export function nearestOf<Item extends Pick<Line, 'index'>>(scope: Scope, items:
 
 export function withCount(scope: Scope, same: readonly Line[]): Line {
   return { ...nearestOf(scope, same), count: same.length };
+}
+
+export function linesWhere({ graph, endIndex }: Scope, test: (entry: TraceEntry, index: number) => boolean): Line[] {
+  const found: Line[] = [];
+  for (let index = 0; index < endIndex; index++) if (test(graph.at(index), index)) found.push({ index });
+  return found;
+}
+
+export function candidates(tier: Tier, lines: readonly Line[]): readonly Candidate[] {
+  return lines.map((line) => ({ tier, lines: [line] }));
 }

@@ -1,28 +1,30 @@
 /** The facts that follow the checker's sentence: who has the message, who runs which version, and what the search has changed. */
 import { itemAt, lastOf } from '../../base/lists.ts';
+import type { NodeId } from '../../contract/index.ts';
 import type { Trace } from '../../run/trace.ts';
-import { formatDuration } from '../../scenario/index.ts';
+import { deliveredId } from '../../simulator/index.ts';
 import type { Commit } from '../conflict/conflict.ts';
-import type { HopGraph, MessagePath } from '../graph/hop-graph.ts';
+import type { MessagePath } from '../graph/hop-graph.ts';
 import { isUpgrade } from '../rows/faults.ts';
-import { isAcknowledged, type Subject } from '../subject.ts';
-import { countBytes, formatTime } from '../trace/describe.ts';
+import { isAcknowledged, type Subject, totalStallOf } from '../subject.ts';
+import { formatTime } from '../trace/describe.ts';
 import type { Paths } from './paths.ts';
 import type { Scope } from './scope.ts';
 
 export function sentencesOf(
   subject: Scope,
   dispute: readonly Commit[] | undefined,
-  { columns }: Paths,
+  { columns, hasControl }: Paths,
 ): readonly string[] {
   const { graph, finding, path, target, isMissing } = subject;
-  const hasControl = columns !== undefined && dispute === undefined && (isMissing || finding.kind === 'late');
   const isUnnamed = path !== undefined && isMissing && !graph.idsIn(finding.description).includes(path.id);
+  const stall = describeStall(subject);
+  const isControlNamed = graph.idsIn(stall).some((id) => id === columns?.[0]);
   return [
+    ...stall,
     ...(isUnnamed && !graph.lacksStartOf(path) ? [describeFate(subject, path)] : []),
-    ...(hasControl ? [`For comparison, ${columns[0]} did reach ${graph.nameOf(target)}`] : []),
+    ...(hasControl && !isControlNamed ? [`For comparison, ${columns?.[0]} did reach ${graph.nameOf(target)}`] : []),
     ...(dispute === undefined ? [] : describeDispute(subject, dispute)),
-    ...(path === undefined ? [] : describeLoad(graph, path)),
     ...describeVersions(subject),
     ...describeChanges(graph.trace),
   ];
@@ -49,14 +51,30 @@ function describeDispute({ graph, finding }: Subject, commits: readonly Commit[]
   return isSaid ? [] : [`${first} at position ${commits[0]?.position}, and later ${second} there`];
 }
 
-/** From this many messages on, a block cannot show them one by one. */
-const manyMessages = 50;
-
-function describeLoad(graph: HopGraph, { id, sentIndex }: MessagePath): readonly string[] {
-  const earlier = [...graph.paths.values()].filter((path) => path.sentIndex < sentIndex);
-  if (earlier.length < manyMessages || graph.trace.lacksSends) return [];
-  const sizeBytes = earlier.reduce((sum, { message }) => sum + message.bytes.length, 0);
-  return [`${earlier.length} messages with ${countBytes(sizeBytes)} were sent before ${id}`];
+/** Says who was never subscribed, or which message was the last to work. */
+function describeStall(scope: Scope): readonly string[] {
+  const { graph, finding, target, endIndex } = scope;
+  if (finding.kind !== 'stuck') return [];
+  const reportsOf = (node: NodeId, name: string) =>
+    graph.indicesOf(node, 0, endIndex).filter((index) => graph.at(index).name === name);
+  const hasNeverJoined = (node: NodeId) =>
+    graph.isClient(node) && ['subscribed', 'delivered', 'listed'].every((name) => reportsOf(node, name).length === 0);
+  const unsubscribed = graph.trace.needsSubscriptions ? finding.nodes.filter(hasNeverJoined) : [];
+  if (unsubscribed.length > 0) return [`${listOf(unsubscribed.map(graph.nameOf))} never reported a subscription`];
+  const total = totalStallOf(scope);
+  if (total !== undefined) {
+    const { last, workedCount, failed } = total;
+    const worked =
+      workedCount === 1
+        ? `Only ${last.id} was delivered`
+        : `${workedCount} messages were delivered, the last of them ${last.id}`;
+    const later = failed.length === 1 ? 'not the next one' : `none of the ${failed.length} later ones`;
+    return [`${worked}, but ${later}`];
+  }
+  const lastIndex = graph.isClient(target) ? reportsOf(target, 'delivered').at(-1) : undefined;
+  if (lastIndex === undefined) return [];
+  const time = formatTime(graph.timeOf(lastIndex));
+  return [`The last delivery of ${graph.nameOf(target)} was ${deliveredId(graph.at(lastIndex))}, at ${time}`];
 }
 
 /** A loss shows long after its cause, when the rollout may be over. So this names the versions at the focus. */
@@ -88,12 +106,8 @@ function listOf(names: readonly string[]): string {
   return items.length === 1 ? lastOf(items) : `${items.slice(0, -1).join(', ')} and ${lastOf(items)}`;
 }
 
-function describeChanges({ changedSettings = [], clocks }: Trace): readonly string[] {
+function describeChanges({ changedSettings = [] }: Trace): readonly string[] {
   const textOf = (value: number) => (Number.isFinite(value) ? String(value) : 'all');
   const changes = changedSettings.map(({ name, value, ofSystem }) => `${name} ${textOf(ofSystem)} → ${textOf(value)}`);
-  return [
-    ...(changes.length === 0 ? [] : [`The search has changed these settings: ${changes.join(', ')}`]),
-    ...(clocks?.skewUs ? [`The clocks of the nodes have a skew of up to ${formatDuration(clocks.skewUs)}`] : []),
-    ...(clocks?.driftPpm ? ['The clocks of the nodes drift'] : []),
-  ];
+  return changes.length === 0 ? [] : [`The search has changed these settings: ${changes.join(', ')}`];
 }

@@ -2,6 +2,7 @@
  * Selects the writes and the connections around the paths. Writes are grouped by their shape, so that a poll or a
  * heartbeat takes one row. No rule depends on the name of a command.
  */
+import { defined } from '../../base/assert.ts';
 import { groupBy, lastOf } from '../../base/lists.ts';
 import type { NodeId } from '../../contract/index.ts';
 import { triggerOf } from '../graph/acts.ts';
@@ -9,7 +10,8 @@ import { answerTo, type Connection, connectionsOf, isHttp, isRoutine } from '../
 import { endsProcess } from '../graph/hop-graph.ts';
 import { carriesMessage, endsOf } from '../graph/routes.ts';
 import { type Line, linesAt } from '../rows/lines.ts';
-import { describeWrites, joinedTextOf } from '../rows/writes.ts';
+import { describeLoss, describeWrites, joinedTextOf } from '../rows/writes.ts';
+import { isStall } from '../subject.ts';
 import { shapeOf } from '../trace/contrast.ts';
 import { commandsOf, promptUs } from '../trace/transfer-text.ts';
 import type { Transfer } from '../trace/transfers.ts';
@@ -74,9 +76,10 @@ export function mentionsOf(scope: Scope): readonly Candidate[] {
 }
 
 /** A table of two paths has the request, so the row of its answer would lack its context. */
-function withRequest({ followed, hasWorked }: Scope, answer: Line, { ids }: Transfer): Line {
+function withRequest({ graph, followed, hasTable }: Scope, answer: Line, { ids }: Transfer): Line {
   const id = ids.find((each) => followed.includes(each));
-  return hasWorked && !answer.text?.includes(`${id}`) ? { ...answer, text: `${answer.text} (after ${id})` } : answer;
+  const isPlain = !hasTable || graph.idsIn(answer.text).some((each) => each === id);
+  return isPlain ? answer : { ...answer, remark: `after reading ${id}` };
 }
 
 function isReadAtOnce({ graph }: Scope, { index, readIndex }: Transfer): boolean {
@@ -102,13 +105,13 @@ export function mentionsAfterFocus(scope: Scope): readonly Candidate[] {
   const kinds = groupBy(hops, (hop) => shapeOfWrite(scope, hop));
   const later = kinds.map(([first]) => first).filter(({ index }) => focusIndex < index && index < endIndex);
   // Without a rival, the first of these packets shows what a node believed after the loss.
-  const tierOfFirst = followed.length === 1 ? Tier.faultOrError : Tier.message;
+  const tierOfFirst = followed.length === 1 ? Tier.decisive : Tier.message;
   return later.map(({ index }, nth) => ({ tier: nth === 0 ? tierOfFirst : Tier.message, lines: [{ index }] }));
 }
 
 /** The other requests with their answers, and the writes that no request has caused. */
 export function exchangesOf(scope: Scope): readonly Candidate[] {
-  const { graph, followed, shown } = scope;
+  const { graph, target, followed, shown, startIndex } = scope;
   const tierAt = ({ from, to, index }: Transfer) => tierOfLink(scope, from, to, index);
   const linkOf = ({ from, to }: Transfer) => `${from} ${to}`;
   const links = new Set(graph.transfers.filter((write) => tierAt(write) !== undefined).map(linkOf));
@@ -116,6 +119,10 @@ export function exchangesOf(scope: Scope): readonly Candidate[] {
   const answers = answersIn(scope, onLinks);
   const isOwn = ({ index, ids }: Transfer) => shown.has(index) || ids.some((id) => followed.includes(id));
   const writes = onLinks.filter((write) => !answers.has(write));
+  // The connections on which the paths reach the target.
+  const inputs = new Set(
+    onLinks.filter(({ index, to }) => shown.has(index) && graph.isAt(to, target)).map(({ connection }) => connection),
+  );
   const kindOf = (write: Transfer) =>
     `${write.from} ${graph.isClient(write.to) ? write.to : graph.programOf(write.to)} ${shapeOfWrite(scope, write)}`;
   return groupBy(writes, kindOf).flatMap((same) => {
@@ -125,14 +132,37 @@ export function exchangesOf(scope: Scope): readonly Candidate[] {
     const chosen = carriesMessage(graph, same[0])
       ? otherMessagesOf(scope, eligible)
       : groupBy(eligible, (request) => shapeOfAnswer(scope, request)).flatMap((alike) => occurrencesOf(scope, alike));
-    return chosen.map(({ write, count, isExtra }) => {
-      const earlier = carriesMessage(graph, write) ? undefined : same[same.indexOf(write) - 1];
-      return {
-        tier: (isExtra ? undefined : tierAt(write)) ?? Tier.far,
-        lines: exchangeOf(scope, write, { earlier, count }),
-      };
+    return chosen.map(({ write, isExtra, ...repeats }) => {
+      const hasMessage = carriesMessage(graph, write);
+      const earlier = hasMessage ? undefined : same[same.indexOf(write) - 1];
+      const isCurrent = write.index >= startIndex || inputs.size === 0 || inputs.has(write.connection);
+      const isOfTarget = graph.isAt(write.from, target) && write.isRequest && !hasMessage && isCurrent;
+      const tier = isExtra ? undefined : isOfTarget ? Tier.request : tierAt(write);
+      const remark = isOfTarget && isUnanswered(scope, write) ? 'without an answer' : undefined;
+      return { tier: tier ?? Tier.far, lines: exchangeOf(scope, write, { earlier, remark, ...repeats }) };
     });
   });
+}
+
+/**
+ * Whether the other side has read the request, and has written nothing back before it read the next one later. Many
+ * requests need no answer, so this is said only of a client that has never been served.
+ */
+function isUnanswered({ graph, finding, hasWorked, endIndex }: Scope, request: Transfer): boolean {
+  const { index, readIndex, connection } = request;
+  if (!isStall(finding) || hasWorked || readIndex === undefined || !graph.isCompleteFrom(index)) return false;
+  const later =
+    connectionsOf(graph)
+      .get(connection)
+      ?.writes.filter((write) => write.index > index) ?? [];
+  const reply = later.find(({ isRequest }) => !isRequest);
+  if (reply === undefined || reply.index >= endIndex) return true;
+  const next = later.find((write) => write.isRequest && (write.readIndex ?? endIndex) < reply.index);
+  return (
+    next !== undefined &&
+    next.index > readIndex &&
+    !isHttp(graph, defined(connectionsOf(graph).get(connection), 'its connection'))
+  );
 }
 
 /**
@@ -160,6 +190,7 @@ const maxComparedPackets = 100;
 interface Occurrence {
   readonly write: Transfer;
   readonly count?: number;
+  readonly isRepeat?: boolean;
   /** Whether another row of this shape says more. */
   readonly isExtra?: boolean;
 }
@@ -195,20 +226,21 @@ function occurrencesOf(scope: Scope, alike: readonly Transfer[]): readonly Occur
   const changed = alike.find((write) => write.index > last.index && textOf(write) !== textOf(last));
   const isSameAsLast = (write: Transfer) => textOf(write) === textOf(last) && write.connection === last.connection;
   const chosen = [...around.filter((write) => write === last || !isSameAsLast(write)), ...(changed ? [changed] : [])];
+  const rowOf = (write: Transfer) => textOf(write) + describeLoss(scope.graph, write);
+  const isRepeat = chosen.length === 1 && alike.every((write) => rowOf(write) === rowOf(last));
   return chosen.map((write) => {
     const count = write === last && alike.length > chosen.length ? alike.length : 1;
-    return { write, count, isExtra: write !== last && write.connection === last.connection };
+    return { write, count, isRepeat, isExtra: write !== last && write.connection === last.connection };
   });
 }
 
-interface Repetition {
+interface Context extends Omit<Line, 'index' | 'text'> {
   readonly earlier?: Transfer | undefined;
-  readonly count?: number | undefined;
 }
 
-function exchangeOf(scope: Scope, write: Transfer, { earlier, count }: Repetition): Line[] {
+function exchangeOf(scope: Scope, write: Transfer, { earlier, ...details }: Context): Line[] {
   const text = describeWrites(scope.graph, [write], scope.followed, earlier);
-  return [{ index: write.index, text, count }, ...answerLines(scope, write)];
+  return [{ index: write.index, text, ...details }, ...answerLines(scope, write)];
 }
 
 function answerLines({ graph, followed, shown, endIndex }: Scope, request: Transfer): Line[] {

@@ -1,4 +1,5 @@
 /** Describes a write in a few words, so that a request and its answer fit on one line of a narrow column. */
+import { shorten } from '../../base/cut.ts';
 import type { MessageId } from '../../contract/index.ts';
 import type { HopGraph } from '../graph/hop-graph.ts';
 import type { Transfer } from '../trace/transfers.ts';
@@ -44,5 +45,5 @@ function startOf(text: string, length: number): string {
   if (text.length <= length) return text;
   const end = text.lastIndexOf(' ', length);
   const isPath = text[end + 1] === '/';
-  return end > 0 && !isPath ? `${text.slice(0, end)} …` : `${[...text].slice(0, length).join('')}…`;
+  return end > 0 && !isPath ? `${text.slice(0, end)} …` : shorten(text, length + 1);
 }

@@ -40,6 +40,12 @@ export function isExit({ what }: TraceEntry): boolean {
   return what === 'exit-reason' || what === 'child-crash';
 }
 
+/** A client goes offline by its own choice, as in a race. That has no fault class, but a block shows it like a fault. */
+export function isLeave(entry: TraceEntry): boolean {
+  const operation = operationOf(entry);
+  return operation?.kind === 'disconnect' && operation.isVoluntary === true;
+}
+
 /** A protocol's process that runs ends in the event of its upgrade. */
 export function isUpgrade({ what, name }: TraceEntry): boolean {
   return what === 'upgrade' || (what === 'crash' && name === 'upgrade');
@@ -88,6 +94,7 @@ export function nounOfFault(entry: TraceEntry): string | undefined {
   const { what, name = operationOf(entry)?.kind } = entry;
   if (what === 'signal') return name;
   if (isUpgrade(entry)) return 'an upgrade';
+  if (isLeave(entry)) return 'a reconnect';
   const isEffect =
     (what === 'crash' && name !== undefined) || (what === 'lost' && name !== 'drop' && name !== 'tail-drop');
   return isEffect ? undefined : (faultNouns[`${what} ${name}`] ?? faultNouns[what]);

@@ -2,6 +2,7 @@
 
 import { shorten } from '../../base/cut.ts';
 import { escapeInvisible } from '../../base/escape.ts';
+import { countTimes } from '../../base/lists.ts';
 import type { AnyPacket, Message, MessageId, Outcome } from '../../contract/index.ts';
 import type { TimelineStep } from '../../run/evidence.ts';
 import { unusualCharacters } from '../../run/workload/body.ts';
@@ -9,8 +10,8 @@ import { broadcastOf, type EntryOf, isFault, operationOf } from '../../simulator
 import type { HopGraph } from '../graph/hop-graph.ts';
 import { countBytes, describeEvent, describePacket, fileNameOf } from '../trace/describe.ts';
 import { describeStateChanges, dropsItem, stateChanges } from '../trace/state-changes.ts';
-import { describeFault, isExit, type Phrase, withoutActor } from './faults.ts';
-import { describeWrites, listIds, lossPhrases } from './writes.ts';
+import { describeFault, isExit, isLeave, type Phrase, withoutActor } from './faults.ts';
+import { describeWrites, listIds, lossPhrases, maxTextLength } from './writes.ts';
 
 /** A trace entry that has been selected for a row. */
 export interface Line {
@@ -21,6 +22,8 @@ export interface Line {
   readonly remark?: string | undefined;
   /** How many entries of its kind the row stands for. */
   readonly count?: number | undefined;
+  /** Whether all of them read the same. */
+  readonly isRepeat?: boolean | undefined;
 }
 
 export function linesAt(...indices: readonly (number | undefined)[]): readonly Line[] {
@@ -28,13 +31,14 @@ export function linesAt(...indices: readonly (number | undefined)[]): readonly L
 }
 
 export function stepOf(graph: HopGraph, line: Line, followed: readonly MessageId[]): TimelineStep {
-  const { index, remark, count = 1 } = line;
+  const { index, remark, count = 1, isRepeat } = line;
   const entry = graph.at(index);
   const { atUs, event, node, other, source } = entry;
   const { actor, text: usual } = describeEntry(graph, index, followed);
-  const times = count > 1 ? ` (1 of ${graph.trace.firstEvent > 0 ? 'at least ' : ''}${count})` : '';
+  const bound = graph.trace.firstEvent > 0 ? 'at least ' : '';
+  const times = count === 1 ? '' : isRepeat ? ` (${bound}${countTimes(count)})` : ` (1 of ${bound}${count})`;
   const text = `${line.text ?? usual}${remark === undefined ? '' : `, ${remark}`}${times}`;
-  const mark = isFault(entry) || isExit(entry) ? 'fault' : undefined;
+  const mark = isFault(entry) || isExit(entry) || isLeave(entry) ? 'fault' : undefined;
   const nodes = [node, other].filter((id) => id !== 0).map(Math.abs);
   return { atUs, event, actor, text, ...(source && { source }), ...(mark && { mark }), nodes, index };
 }
@@ -53,7 +57,7 @@ export function describeEntry(graph: HopGraph, index: number, followed: readonly
   if (entry.what === 'duplicate') return { actor: route, text: `${nameOfPacket(entry.detail)}, duplicated` };
   if (entry.what === 'straggler')
     return { actor: route, text: `${nameOfPacket(entry.detail)}, duplicated with a delay` };
-  if (isFault(entry) || isExit(entry)) return describeFault(graph, index, followed);
+  if (isFault(entry) || isExit(entry) || isLeave(entry)) return describeFault(graph, index, followed);
   if (entry.what === 'hold') return { actor: '', text: describeEvent(entry, graph.nameOf) };
   if (operation?.kind === 'connect')
     return { actor, text: `comes online${operation.isFresh ? ' without a cursor' : ''}` };
@@ -130,7 +134,11 @@ function describeReport(
     case 'becameLeader':
       return `becomes the leader of shard ${detail[0]}, in epoch ${detail[1]}`;
     case 'delivered': {
-      const [, position, { id }] = detail;
+      const [, position, { id, bytes }] = detail;
+      // The id of a foreign text is only its first word.
+      const text = Buffer.from(bytes).toString();
+      const isForeign = !graph.paths.has(id) && !graph.trace.lacksSends && text.startsWith(id);
+      if (isForeign) return `delivers ${escapeInvisible(JSON.stringify(shorten(text, maxTextLength)))}`;
       const first = graph.paths.get(id)?.deliveries.find((each) => each.node === node);
       const isRepeat = first !== undefined && first.index < index && !graph.showsList(node);
       return `delivers ${id}${isRepeat ? ' again' : ''}${position === 0 ? '' : `, at position ${position}`}`;

@@ -36,7 +36,6 @@ export function describeWrites(
   writes: readonly Transfer[],
   followed: readonly MessageId[],
   earlier?: Transfer,
-  owner?: MessageId,
 ): string {
   const first = itemAt(writes, 0);
   const whole = joinedTextOf(graph, writes);
@@ -45,7 +44,6 @@ export function describeWrites(
   const isLong = ids.length > maxListedIds;
   const text = contrast(whole, {
     earlier: earlier && !isLong ? textOfWrite(graph, earlier) : undefined,
-    owner,
     keep: isLong ? followed : [...followed, ...ids],
     maxLength: isLong ? maxTextLength / 2 : maxTextLength,
   });

@@ -1,30 +1,21 @@
 /** Compares the texts of two writes, and shortens a text where it says the least. */
+import { cutText } from '../../base/cut.ts';
 
 /** A word with a digit, a random id, or the value of a parameter. */
-const value = /([\w-]*[\d…][\w…-]*(?:\.\d+)*|[\w-]{20,}|[\w-]*[a-z][A-Z]{2}[\w-]*|(?<==)[\w-]+)/;
+const value = /[\w-]*[\d…][\w…-]*(?:\.\d+)*|[\w-]{20,}|[\w-]*[a-z][A-Z]{2}[\w-]*|(?<==)[\w-]+/g;
 
 /** A key that is equal for texts that differ only in their values. */
 export function shapeOf(text: string): string {
-  return partsOf(text)
-    .map((part, nth) => (isValue(nth) ? '#' : part))
-    .join('');
+  return text.replace(value, '#');
 }
 
-/** The values have the odd indices. */
-function partsOf(text: string): readonly string[] {
-  return text.split(value);
-}
-
-function isValue(nth: number): boolean {
-  return nth % 2 === 1;
-}
+/** Spaces, and the punctuation of JSON, of lists and of a query. A word such as `room:5` or `10:20.5` stays whole. */
+const wordGap = /(\\*["']:?|[:.](?= |$)|[\s,;=&?()[\]{}<>])/;
 
 interface Comparison {
   /** The earlier text. It is ignored unless it has the same shape. */
   readonly earlier?: string | undefined;
-  /** The message to which the earlier text belongs, if that is another one: `id 7‹5 for c1-2›`. */
-  readonly owner?: string | undefined;
-  /** These words are never cut. They are not compared either, because a table names them in its heading. */
+  /** A word with one of these ids is never cut. It is not compared either, because a table names them in its heading. */
   readonly keep: readonly string[];
   readonly maxLength: number;
 }
@@ -33,19 +24,21 @@ interface Comparison {
 const headLength = 24;
 
 /**
- * Returns the text, with the earlier value after each value that differs: `since=7‹was 5›`. A long text keeps its
+ * Returns the text, with the earlier value after each word that differs: `since=7‹was 5›`. A long text keeps its
  * start, its end, those values and the words in `keep`, each with as much context as fits.
  */
-export function contrast(text: string, { earlier, owner, keep, maxLength }: Comparison): string {
-  const others = earlier !== undefined && shapeOf(earlier) === shapeOf(text) ? partsOf(earlier) : undefined;
+export function contrast(text: string, { earlier, keep, maxLength }: Comparison): string {
+  const parts = text.split(wordGap);
+  const others = earlier !== undefined && shapeOf(earlier) === shapeOf(text) ? earlier.split(wordGap) : [];
+  const hasId = (word: string) => word.match(value)?.some((each) => keep.includes(each)) === true;
   const kept: Range[] = [{ start: 0, end: headLength }];
   let marked = '';
-  for (const [nth, part] of partsOf(text).entries()) {
-    const other = others?.[nth] ?? part;
-    const isKept = keep.includes(part);
-    const differs = other !== part && !(isKept && keep.includes(other));
+  for (const [nth, part] of parts.entries()) {
+    const other = (others.length === parts.length ? others[nth] : undefined) ?? part;
+    const isKept = hasId(part);
+    const differs = other !== part && !(isKept && hasId(other));
     const start = marked.length;
-    marked += differs ? `${part}‹${owner === undefined ? `was ${other}` : `${other} for ${owner}`}›` : part;
+    marked += differs ? `${part}‹was ${other}›` : part;
     if (differs || isKept) kept.push({ start, end: marked.length });
   }
   kept.push({ start: marked.length, end: marked.length });
@@ -54,9 +47,9 @@ export function contrast(text: string, { earlier, owner, keep, maxLength }: Comp
   while (radius > minRadius && excerptOf(marked, kept, radius).length > maxLength) radius--;
   const excerpt = excerptOf(marked, kept, radius);
   // Two unrelated texts can have the same shape, and then differ in hundreds of values.
-  if (excerpt.length <= 2 * maxLength) return withoutHalfCharacters(excerpt);
+  if (excerpt.length <= 2 * maxLength) return excerpt;
   const end = excerpt.lastIndexOf('›', 2 * maxLength) + 1 || 2 * maxLength;
-  return withoutHalfCharacters(`${excerpt.slice(0, end)}…`);
+  return `${cutText(excerpt, 0, end)}…`;
 }
 
 /** Enough for the end of the name before a value. */
@@ -78,9 +71,9 @@ function excerptOf(text: string, ranges: readonly Range[], radius: number): stri
     const start = wordStartOf(text, range.start - radius, range.start);
     // The name of a value precedes it, so the text after a value says less.
     const reach = range.start === 0 ? radius : Math.floor(radius / 4);
-    const end = Math.max(offset, wordStartOf(text, range.end + reach, text.length));
+    const end = Math.max(offset, cutText(text, 0, wordStartOf(text, range.end + reach, text.length)).length);
     const isGap = start > offset + minRadius;
-    excerpt += isGap ? `…${text.slice(start, end)}` : text.slice(offset, end);
+    excerpt += isGap ? `…${cutText(text, start, end)}` : text.slice(offset, end);
     offset = end;
   }
   return excerpt;
@@ -91,8 +84,4 @@ function wordStartOf(text: string, offset: number, limit: number): number {
   const start = Math.max(0, offset);
   const distance = text.slice(start, Math.min(limit, start + headLength)).search(/[ ,]/);
   return distance < 0 ? start : start + distance + 1;
-}
-
-function withoutHalfCharacters(text: string): string {
-  return text.replace(/\p{Cs}/gu, '');
 }

@@ -209,9 +209,9 @@ export class Doubts {
       const name = () => this.#nameOf(message);
       const isLoggedLate = recording.broadcastOf(recording.messages.numberOf(id)) !== undefined;
       if (firstReceiver === undefined && !wasRead) {
-        if (outcome === 'acknowledged') this.#add('no-send-time', id, () => `nobody got ${name()}`);
+        if (outcome === 'acknowledged') this.#add('no-send-time', id, () => `nobody delivered ${name()}`);
       } else if (mayBeInvented && !isLoggedLate && !mayBeTombstone(message))
-        this.#add('no-broadcast', id, () => `${this.#nameOfNode(firstReceiver) ?? 'a read'} got ${name()}`);
+        this.#add('no-broadcast', id, () => `${this.#nameOfNode(firstReceiver) ?? 'a read'} delivered ${name()}`);
     }
   }
 
@@ -239,7 +239,7 @@ export class Doubts {
     if (isComplete || guarantees.to === 'one') return;
     for (const message of findLoneSenders(this.#checker)) {
       const isDue = isFinished || this.#ends.isDueBy({ message, receivers: [] }, this.#recording.length - 1);
-      if (isDue) this.#add('lone-sender', message.id, () => `only its sender got ${this.#nameOf(message)}`);
+      if (isDue) this.#add('lone-sender', message.id, () => `only its sender delivered ${this.#nameOf(message)}`);
     }
   }
 
@@ -255,7 +255,7 @@ export class Doubts {
           if (isOneFile && message.sentSeq >= 0) return;
           const isEarlyOrHistory = joinedSeq >= 0 || showsList || this.#ends.isAtStart(seq);
           if (isOneFile && hasSends && isOlder(message) && isEarlyOrHistory) return;
-          this.#add(cause, message.id, () => `${this.#nameOfNode(node)} got ${this.#nameOf(message, seq)}`);
+          this.#add(cause, message.id, () => `${this.#nameOfNode(node)} delivered ${this.#nameOf(message, seq)}`);
         });
       }
     }
@@ -266,7 +266,8 @@ export class Doubts {
   }
 
   #describeLack(message: MessageRecord, node: NodeId | undefined): string {
-    const lack = message.orderIndex < 0 || node === undefined ? 'nobody got' : `${this.#nameOfNode(node)} never got`;
+    const lack =
+      message.orderIndex < 0 || node === undefined ? 'nobody delivered' : `${this.#nameOfNode(node)} never delivered`;
     return `${lack} ${this.#nameOf(message)}`;
   }
 
@@ -277,7 +278,7 @@ export class Doubts {
     if (reason === 'read-failed') return `a final read had to return ${name}`;
     if (kind === 'lost' || kind === 'not-delivered') return `a read lacks ${name}`;
     if (kind === 'diverged') return `a client lacks the last version of ${name}`;
-    if (kind === 'unexpected') return `a removed member got ${name}`;
+    if (kind === 'unexpected') return `a removed member delivered ${name}`;
     return `${name} is ${kind.replaceAll('-', ' ')}`;
   }
 

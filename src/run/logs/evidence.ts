@@ -55,7 +55,7 @@ function describeEvent(recording: Recording, seq: number): string {
     case 'broadcast':
       return `${node} sends ${message}`;
     case 'delivered':
-      return `${node} gets ${message}${recording.isAltered(seq) ? ', altered' : ''}`;
+      return `${node} delivers ${message}${recording.isAltered(seq) ? ', altered' : ''}`;
     case 'applied':
       return `${node} applies ${message}`;
     case 'disconnected':

@@ -22,7 +22,7 @@ export function findRemedy(recording: Recording, finding: Violation): string | u
   };
   if (event < recording.length && recording.kindOf(event) !== 'delivered') return undefined;
   if (kind === 'duplicated' && hasEarlier('delivered', recording.messages.numberOf(messageId))) {
-    return `if ${name} restarted and forgot the messages that it had got, log \`restarted\` at that time`;
+    return `if ${name} restarted and forgot the messages that it had delivered, log \`restarted\` at that time`;
   }
   // A client that displays its own messages before they are acknowledged can only appear to violate total order or
   // real-time order.

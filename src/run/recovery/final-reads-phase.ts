@@ -229,7 +229,7 @@ export class FinalReadsPhase {
 
   #symptomOfSilence({ node, status }: FinalReader, room: RoomId): Symptom {
     const { simulator, heal } = this.#context;
-    const silence = `the fresh client ${simulator.node(node).name} got no message of ${room}`;
+    const silence = `the fresh client ${simulator.node(node).name} delivered no message of ${room}`;
     const notes = status.lastFailure === undefined ? [] : [`its ${status.lastFailure}`];
     const reason = `${silence} within ${formatDuration(heal.withinUs)} ${afterCrash}`;
     return { cause: 'read-back-short', nodes: [node], reason, notes };

@@ -23,6 +23,8 @@ const minQuietPeriods = 4;
 interface Activity {
   readonly node: NodeId;
   readonly description: string;
+  /** Set for a packet. A disk is only seen to grow at a poll. */
+  readonly sent?: { readonly event: number; readonly atUs: number };
 }
 
 /**
@@ -75,7 +77,8 @@ export function* awaitQuiescence(
     wait.poll();
     if (activity !== undefined && wait.stalledUs >= limitUs) {
       const notes = [`nothing was requested or broken for ${formatDuration(limitUs)}`];
-      checker.contractBroken(activity.node, { check: 'not-quiescent', description: activity.description, notes });
+      const { node, description, sent } = activity;
+      checker.contractBroken(node, { check: 'not-quiescent', description, notes }, sent);
       break;
     }
     if (watch.areTimersStopped || !watch.hasBeenIdleForOnePeriod) continue;
@@ -190,7 +193,7 @@ class QuiescenceWatch {
     }
     const why = this.#areTimersStopped ? 'although no timer fires' : 'which is not listed in `heartbeats`';
     const description = `${simulator.node(from).name} still sends ${simulator.node(to).name} ${kind}, ${why}`;
-    this.#activity = { node: from, description };
+    this.#activity = { node: from, description, sent: { event: simulator.events, atUs: simulator.nowUs } };
   }
 
   #checkDisks(): void {

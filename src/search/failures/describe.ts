@@ -10,7 +10,7 @@ import { describingRun, type Focus, type RunDetails, type RunOptions, runUnjudge
 import type { NonDeterminism } from '../../run/non-determinism.ts';
 import type { PreparedScenario } from '../load/prepare.ts';
 import { nonDeterminismOf } from '../load/self-check.ts';
-import { type ExplainedFailure, focusOfFailure, recordedOptionsOf } from './failure.ts';
+import { type ExplainedFailure, focusOfFailure, recordedOptionsOf, withNeedsOf } from './failure.ts';
 
 export interface Description {
   /** In the given order. A failure keeps its report if its run could not be repeated. */
@@ -55,5 +55,6 @@ function repeat(options: RunOptions, digest: string, focuses: readonly Focus[]) 
 
 function withReportFrom(details: RunDetails, { failure, report }: ExplainedFailure): ExplainedFailure {
   const finding = { ...failure.finding, waiver: report.finding.waiver };
-  return { failure, report: explainFinding(traceOf(details, focusOfFailure(failure)), report, finding) };
+  const explained = explainFinding(traceOf(details, focusOfFailure(failure)), report, finding);
+  return { failure, report: withNeedsOf(failure, explained) };
 }

@@ -9,6 +9,7 @@ import { itemAt } from '../../base/lists.ts';
 import type { FindingKey } from '../../contract/finding-key.ts';
 import { focusOn } from '../../explain/index.ts';
 import { type Finding, otherKeysOf } from '../../judge/index.ts';
+import type { Needs } from '../../run/evidence.ts';
 import {
   endsAtRealLimit,
   type FailureReport,
@@ -177,6 +178,11 @@ export interface ExplainedFailure {
   readonly report: FailureReport;
 }
 
+/** Adds the results of the shrinker's runs. `report` must be about the recorded run of the failure. */
+export function withNeedsOf({ counterexample }: Failure, report: FailureReport): FailureReport {
+  return counterexample?.needs === undefined ? report : { ...report, needs: counterexample.needs };
+}
+
 /** `violation` is a finding or an allowed exit of the run. */
 export function failureOfRun(
   prepared: PreparedScenario,
@@ -284,6 +290,7 @@ export interface Counterexample {
   readonly elements: readonly CounterexampleElement[];
   /** Descriptions of the extreme values that the failure needs, such as `a text with line breaks`. */
   readonly values?: readonly string[];
+  readonly needs?: Needs;
   /**
    * The size after shrinking, for comparison with `sizeBeforeShrinking`. Both count all elements of kind `random`
    * together as one. Omitted if it equals `elements.length`.

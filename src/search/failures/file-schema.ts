@@ -9,6 +9,10 @@ import { findingKeySchema, findingSchema } from './finding-schema.ts';
 
 const countSchema = z.int().nonnegative();
 
+export const needsSchema = z
+  .strictObject({ holds: z.literal(true).exactOptional(), skewUs: countSchema.exactOptional() })
+  .describe('the same case has passed without its holds, or without this skew of the clocks');
+
 export const counterexampleSchema = z.strictObject({
   elements: z.array(
     z.strictObject({
@@ -19,6 +23,7 @@ export const counterexampleSchema = z.strictObject({
     }),
   ),
   values: z.array(z.string()).optional(),
+  needs: needsSchema.optional(),
   size: countSchema.optional(),
   sizeBeforeShrinking: countSchema,
   runs: countSchema,

@@ -38,6 +38,7 @@ import {
   lastEventOf,
   needsStartedSystem,
   recordedOptionsOf,
+  withNeedsOf,
 } from './failure.ts';
 import { awaitsConnection, executeSkipping } from './skipped-faults.ts';
 import { asRecordedRun } from './variations.ts';
@@ -128,6 +129,8 @@ export function replay(
   const focusOf = (each: Finding) => focusOn(each, details.events);
   const described = finding ? withDescribingTrace(options, details, ...[finding, ...others].map(focusOf)) : details;
   const explain = (each: Finding) => explainFinding(traceOf(described, focusOf(each)), result, each);
+  const report = finding && explain(finding);
+  const isRecordedRun = details.digest === failure.digest && isSameKey(finding?.key, failure.finding.key);
   return {
     ...judgement,
     answer,
@@ -136,7 +139,7 @@ export function replay(
     failure,
     result,
     finding,
-    report: finding && explain(finding),
+    report: report && isRecordedRun ? withNeedsOf(failure, report) : report,
     otherReports: others.map(explain),
     divergence: failure.checkpoints && firstDifference(failure.checkpoints, compressCheckpoints(details.checkpoints)),
   };

@@ -10,7 +10,7 @@ import type { LostData } from '../engine/trace.ts';
 import { type DiskDecision, uniformBelow } from '../random/index.ts';
 import type { DiskContext, FileSystemModel, PowerLoss, UnsyncedLoss } from './context.ts';
 import { FlatVolume } from './flat-volume.ts';
-import { watchLosses } from './lost-data.ts';
+import { DamagedFiles, watchLosses } from './lost-data.ts';
 import {
   DiskFaultInjector,
   type DiskFaults,
@@ -98,7 +98,7 @@ export class SimDisk {
   /** The cache is gone: each unsynced change is kept or lost. */
   losePower(model: FileSystemModel = 'ext4', loses: UnsyncedLoss = 'some', onLoss?: (lost: LostData) => void): void {
     if (this.#created === undefined) return;
-    const { operations, faultInjector } = this.#created;
+    const { operations, faultInjector, damagedFiles } = this.#created;
     operations.crash();
     const survives = this.#volume && fixedSurvivalOf(loses, this.#volume, this.#model.sectorBytes);
     const draw = (decision: DiskDecision, word: number) =>
@@ -111,7 +111,10 @@ export class SimDisk {
     };
     const losses = onLoss && this.#volume && watchLosses(this.#volume, this.#model.sectorBytes);
     this.#volume?.losePower(loss, model);
-    for (const lost of losses?.() ?? []) onLoss?.(lost);
+    for (const lost of losses?.() ?? []) {
+      damagedFiles.add(lost);
+      onLoss?.(lost);
+    }
   }
 
   /** Removes all data, and all operations in flight. `context.durableChangeListener` is not notified. */
@@ -259,7 +262,7 @@ export class SimDisk {
     const faultInjector = new DiskFaultInjector(this.#node, this.#hasNoRandomFaults ? noFaults : faults, this.#context);
     const operations = new DiskOperations(this.#node, latency, this.#context, faultInjector);
     operations.speedup = this.#speedup;
-    this.#created = { sectorBytes, operations, faultInjector, isFull: false };
+    this.#created = { sectorBytes, operations, faultInjector, damagedFiles: new DamagedFiles(), isFull: false };
     return this.#created;
   }
 }

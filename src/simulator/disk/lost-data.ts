@@ -1,10 +1,13 @@
-/** Compares the files of a disk before and after a power loss, for the trace. */
+/** Compares the files of a disk before and after a power loss, for the trace, and notes which of them are missed. */
 import type { LostData } from '../engine/trace.ts';
+import type { FileContent } from './file-content.ts';
 import { SparseBytes } from './sparse-bytes.ts';
-import type { Volume } from './volume.ts';
 
 /** Call this before the power loss, and the returned function after it. */
-export function watchLosses(volume: Volume, sectorBytes: number): () => readonly LostData[] {
+export function watchLosses(
+  volume: { cached(): ReadonlyMap<string, FileContent> },
+  sectorBytes: number,
+): () => readonly LostData[] {
   const files = Array.from(volume.cached(), ([file, content]) => ({ file, content, before: content.copyOfCache() }));
   return () => {
     const surviving = volume.cached();
@@ -14,6 +17,27 @@ export function watchLosses(volume: Volume, sectorBytes: number): () => readonly
       return ranges.length === 0 ? [] : { file, isNameLost: surviving.get(file) !== content, ranges };
     });
   };
+}
+
+/** The files that a power loss has damaged, until a process looks for them. Only a traced run has any. */
+export class DamagedFiles {
+  readonly #losses = new Set<LostData>();
+
+  get isEmpty(): boolean {
+    return this.#losses.size === 0;
+  }
+
+  add(loss: LostData): void {
+    this.#losses.add(loss);
+  }
+
+  lookFor(isWanted: (file: string) => boolean): void {
+    for (const loss of this.#losses) {
+      if (!isWanted(loss.file)) continue;
+      loss.isLookedFor = true;
+      this.#losses.delete(loss);
+    }
+  }
 }
 
 /** Each range has an intact sector on both sides, so that it contains a message id that crosses its edge. */

@@ -37,6 +37,7 @@ export class ProcessDisk implements Disk {
   readonly list = (done: DiskCallback<readonly string[]>): void => {
     this.#caller.check('list');
     const volume = this.#volume();
+    volume.device.damagedFiles.lookFor(() => true);
     this.#issue(
       {
         kind: 'list',
@@ -52,6 +53,7 @@ export class ProcessDisk implements Disk {
   readonly size = (file: string, done: DiskCallback<number>): void => {
     this.#caller.check('size');
     const volume = this.#volume();
+    volume.device.damagedFiles.lookFor((damaged) => damaged === file);
     const maskedName = volume.names.maskedNameOf(file);
     const effect = () => {
       const found = volume.cached().get(file);
@@ -63,6 +65,7 @@ export class ProcessDisk implements Disk {
   readonly read = (file: string, offset: number, length: number, done: DiskCallback<Uint8Array>): void => {
     this.#caller.check('read');
     const volume = this.#volume();
+    volume.device.damagedFiles.lookFor((damaged) => damaged === file);
     const maskedName = volume.names.maskedNameOf(file);
     checkCount('offset', offset);
     checkCount('length', length);

@@ -1,6 +1,7 @@
 /** The interface between a simulated disk and the file system on it: that of protocols, or that of programs. */
 import type { FileSystemModel, PowerLoss } from './context.ts';
 import type { FileContent } from './file-content.ts';
+import type { DamagedFiles } from './lost-data.ts';
 import type { DiskFaultInjector, DiskOperations } from './operations.ts';
 
 /** A file system as faults and reports see it. */
@@ -32,6 +33,7 @@ export interface Device {
   readonly sectorBytes: number;
   readonly operations: DiskOperations;
   readonly faultInjector: DiskFaultInjector;
+  readonly damagedFiles: DamagedFiles;
   /** While full, no file grows, and none is created. */
   isFull: boolean;
 }

@@ -25,7 +25,7 @@ it.each<[string, string, readonly RegExp[]]>([
   ['split-line', 'is lost', [/c1-1 \(100\d+ bytes\)/, /^c2 prints: receive failed: Unterminated string in JSON/]],
   ['forgets-open', 'after a crash', [/^c1 → server WATCH news; TELL/, /^c1 wrote .* no later one: OPEN cursor$/]],
   ['forgets-watch', 'after a disconnect', [/^c2 connects/, /CALL ALIVE/, /^c2 wrote .* no later one: CALL WATCH$/]],
-  ['skips-author', 'misses a message', [/^c1 never got c1-2/, /^server → c1 .* never$/, /^c2 delivers c1-2/]],
+  ['skips-author', 'misses a message', [/^c1 never delivered c1-2/, /^server → c1 .* never$/, /^c2 delivers c1-2/]],
   ['slow-handler', 'after a slow handler', [/^server → c1 .* 1.000s \| 2.000s$/, /^! c1 has a slow handler/]],
   [
     'two-workers',

@@ -54,10 +54,10 @@ it.each(
   const last = `n${readers}`;
   const { findings } = JSON.parse(out) as Judgement;
   expect(findings.flatMap(({ causedBy, description }) => (causedBy ? [] : description))).toEqual([
-    `${last} never got m5000, which n1 got`,
+    `${last} never delivered m5000, which n1 delivered`,
     `${last} got m6000 after m6001, but n1 sent m6000 first`,
     `${last} got m6000 after m6001, but m6000 was acknowledged or delivered before m6001 was sent`,
-    `${last} got m6000 after m6001, but n1 got m6000 first`,
+    `${last} got m6000 after m6001, but n1 delivered m6000 first`,
     `${last} got m7000 twice`,
     `${last} got m8000 as "no text" instead of "text 8000" (7 characters instead of 9; the first difference is at 1)`,
   ]);

@@ -58,3 +58,35 @@ it.each<[RegExp, string, readonly Edit[], readonly Edit[]]>([
   const { code, out, err } = await tuttiIn(folder, ['keep', entries[0]!.file!]);
   expect(code, out + err).toBe(0);
 });
+
+it.each([
+  ['reads it', 'readFileSync(log)', true],
+  ['asks whether it exists', 'existsSync(log)', true],
+  ['lists its directory', "readdirSync('.')", true],
+  ['only appends to it', "appendFileSync(log, '')", false],
+])('a lost write is blamed only if its file is looked for: the next process %s', async (_, lookup, isBlamed) => {
+  const server = `const fs = require('fs'), log = 'access.log';
+    try { fs.${lookup}; } catch {}
+    require('net').createServer((socket) => socket.on('data', (line) => {
+      fs.appendFileSync(log, line);
+      socket.write(line);
+    }).on('error', () => {})).listen(3000);`;
+  const client = `const { user } = require('tutti/user');
+    const socket = require('net').connect(3000, 'server').on('error', () => {});
+    user.on('broadcast', ({ text }) => socket.write(text));
+    socket.on('data', (text) => user.acknowledged(String(text)));`;
+  const scenario = {
+    programs: {
+      server: { run: './server.cjs' },
+      client: { run: './client.cjs', role: 'client', after: ['server'] },
+    },
+    topology: { rooms: ['general'] },
+    operations: [{ at: '100ms', client: 'c1', broadcast: 'general' }],
+    faults: [{ at: '500ms', 'power-loss': 'server', loses: 'all', restart: '200ms' }],
+    heal: { within: '2s' },
+  };
+  const { folder } = scenarioFolder(scenario, { 'server.cjs': server, 'client.cjs': client });
+  const { out } = await tuttiIn(folder, ['run']);
+  expect(out).toMatch(/loses power, and with it .*c1-1/);
+  expect(/> 4 .*appendFileSync/.test(out), out).toBe(isBlamed);
+});

@@ -180,7 +180,7 @@ describe('a work queue', () => {
     const run = simulate(chatFile('queue roles drop', queue));
     expect(causesOf(run.findings)).toMatchObject([
       {
-        description: expect.stringMatching(/^c1-3 .* no client ever got it/),
+        description: expect.stringMatching(/^c1-3 .* no client ever delivered it/),
         notes: [expect.stringContaining('10s (heal.within)')],
         key: { name: 'lost' },
       },
@@ -263,7 +263,7 @@ describe('a stuck run', () => {
 
   it('names the workers of a queue, and not its producer', () => {
     const run = runChat('queue roles', { ...powerLoss, guarantees: { to: 'one' } });
-    expect(reasonOf(run)).toMatch(/^c2(, c3)? received no new message.*; c2 has a half-open connection /);
+    expect(reasonOf(run)).toMatch(/^c2(, c3)? delivered no new message.*; c2 has a half-open connection /);
   });
 
   it('has a message that waits until a probe wakes the server', () => {

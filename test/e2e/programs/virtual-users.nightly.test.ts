@@ -117,7 +117,7 @@ it('a finding among virtual users shows the connection of its victim, and shrink
   const run = simulate(
     virtualUsers('batch-skips', { users: 40, count: 1 }, { workload: { ...workload, broadcasts: 1 } }),
   );
-  expect(run.findings[0]?.description).toMatch(/^c\d+ never got c1-1/);
+  expect(run.findings[0]?.description).toMatch(/^c\d+ never delivered c1-1/);
   expect(run.timeline).toContainEqual(
     expect.objectContaining({ actor: 'c1 → server', text: expect.stringContaining('c1-1') }),
   );

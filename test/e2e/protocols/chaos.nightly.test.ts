@@ -47,7 +47,7 @@ it('finds the message that a plain Socket.IO chat loses', () => {
     client: { run: 'test/support/fixtures/chats/socketio/client.js', role: 'client', count: 3 },
   } as const;
   expect(firstViolation({ programs, chaos: 'everything' }, 'all-or-nothing').findings[0]?.description).toContain(
-    'never got',
+    'never delivered',
   );
 });
 

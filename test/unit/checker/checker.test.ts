@@ -61,7 +61,7 @@ describe('Checker', () => {
 
   it('returns what is still due', () => {
     const due = 'c1 broadcasts a; s1 applies a at 1; c1 learns a acknowledged; c1 c2 deliver a at 1';
-    expect(checkScript(due).pending()).toBe('c3 never got a, which c1 got');
+    expect(checkScript(due).pending()).toBe('c3 never delivered a, which c1 delivered');
     expect(checkScript(`${due}; c3 delivers a at 1`).pending()).toBeUndefined();
     expect(checkScript(`${due}; c3 delivers a at 1; s2 restores 0`).pending()).toBe(
       's2 has not applied a (general#1), which was delivered',

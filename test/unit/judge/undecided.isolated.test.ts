@@ -28,7 +28,7 @@ vi.mock('../../../src/run/run.ts', async (original) => {
   return { ...actual, runWithDetails };
 });
 
-const namesSeed = /c2 never got c1-1.*(--seed 2.*inconclusive|inconclusive.*seed 2)/s;
+const namesSeed = /c2 never delivered c1-1.*(--seed 2.*inconclusive|inconclusive.*seed 2)/s;
 
 async function expectNoProof(text: RegExp, command: (terminal: Terminal) => Promise<number>): Promise<void> {
   const { terminal, printed } = fakeTerminal();
@@ -54,9 +54,9 @@ it('run and replay of a shrunk regression', async () => {
   const { mutant: _, ...failure } = failing(powerLoss, '1', ackBeforeSync).failure;
   const file = join(temporaryFolder(), 'old.json');
   writeFileSync(file, failureText({ ...failure, expect: 'passed', case: { ...failure.case, seed: undefined } }, file));
-  const namesFile = /c2 never got c1-1.*npx tutti replay \S+old.json.*inconclusive/s;
+  const namesFile = /c2 never delivered c1-1.*npx tutti replay \S+old.json.*inconclusive/s;
   await expectNoProof(namesFile, (terminal) => runScenarios([file], {}, terminal));
-  await expectNoProof(/c2 never got c1-1.*inconclusive/s, (terminal) => replayFailure(file, {}, terminal));
+  await expectNoProof(/c2 never delivered c1-1.*inconclusive/s, (terminal) => replayFailure(file, {}, terminal));
 });
 
 it('toPass(), even if it allows gaps in coverage', async () => {

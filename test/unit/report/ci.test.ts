@@ -14,7 +14,15 @@ const inRepository = {
 };
 
 function failingWith(given: Partial<Evidence> = {}): ScenarioReport {
-  const evidence = { sentences: ['stopped at db'], steps: [], custody: [], connections: [], fix: 'Sync it', ...given };
+  const evidence = {
+    faults: [],
+    sentences: ['stopped at db'],
+    steps: [],
+    custody: [],
+    connections: [],
+    fix: 'Sync it',
+    ...given,
+  };
   const search = searchOf([{}, { findings: [{ ...findingOf('lost', 'crashes'), notes: ['try this'] }] }]);
   for (const entry of search.entries) entry.report = { ...entry.report, evidence };
   return search;
@@ -38,7 +46,8 @@ describe('each format', () => {
     const step = { atUs: 1, event: 1, actor: 'db', source, rank: 0 };
     const search = failingWith({
       paths: { columns: ['1st copy', '2nd copy'], rows: [{ ...step, text: 'PUBLISH', cells: ['1s', 'never'] }] },
-      steps: [{ ...step, text: 'HTTP 401', mark: 'fault', fault: 'a crash' }],
+      steps: [{ ...step, text: 'HTTP 401', mark: 'fault' }],
+      faults: ['a crash'],
       custody: [{ node: 'db', text: 'had it in a file', rank: 0 }],
       connections: [{ text: 'db wrote this', requests: [{ ...step, text: 'WATCH' }], rank: 0 }],
       codeFrame: { source, lines: [{ line: 21, text: 'append(log)' }] },

@@ -9,6 +9,7 @@ import { type Failure, isFailure } from '../failure.ts';
 import {
   type Answer,
   type Attributes,
+  type DirectoryEntry,
   type FileCalls,
   type FileEvent,
   type FileTarget,
@@ -73,7 +74,10 @@ export class FileSystem {
     write: (file, bytes, offset) => this.#withFile(file, (open) => open.write(bytes, offset)),
     ftruncate: (file, size) => this.#withFile(file, (open) => open.ftruncate(size)),
     fsync: (file, isDataOnly = false) => this.#withFile(file, (open) => open.fsync(isDataOnly)),
-    stat: (target) => this.#withNode(target, (node) => node.status),
+    stat: (target) => {
+      if (typeof target !== 'number') this.#noteLookup(target.path);
+      return this.#withNode(target, (node) => node.status);
+    },
     statfs: (path) =>
       this.#withNode({ path, follows: true }, (node) => ({
         totalBytes,
@@ -82,7 +86,7 @@ export class FileSystem {
     setAttributes: (target, attributes) => this.#withNode(target, (node) => this.#setAttributes(node, attributes)),
     readdir: (path) =>
       this.#withNode({ path, follows: true }, (node) =>
-        node.kind === 'directory' ? this.#mounts.list(node) : { errno: 'ENOTDIR' },
+        node.kind === 'directory' ? this.#list(node) : { errno: 'ENOTDIR' },
       ),
     readlink: (path) =>
       this.#withNode({ path, follows: false }, (node) => (node.kind === 'symlink' ? node.target : { errno: 'EINVAL' })),
@@ -101,12 +105,13 @@ export class FileSystem {
   };
 
   readonly inodes: InodeCalls = {
-    find: (path, follows) => find(this.#mounts, path, follows),
+    find: (path, follows) => {
+      this.#noteLookup(path);
+      return find(this.#mounts, path, follows);
+    },
     locate: (path, follows, jail) => locate(this.#mounts, path, follows, jail),
     entries: (directory) =>
-      this.#mounts
-        .list(directory)
-        .map(({ name }) => [name, defined(this.#mounts.child(directory, name), 'a listed entry')]),
+      this.#list(directory).map(({ name }) => [name, defined(this.#mounts.child(directory, name), 'a listed entry')]),
     read: (file, offset, length) => this.#mounts.read(file, offset, length),
     open: (node, flags) => this.#register(new OpenFile(node, flags, this.#mounts, this.#changes)),
     opened: (file) => defined(this.#files.get(file), 'the open file'),
@@ -187,7 +192,25 @@ export class FileSystem {
     return isFailure(node) ? node : use(node);
   }
 
+  /** The evidence of a finding blames a lost write only if a program has wanted the file afterwards. */
+  #noteLookup(path: string): void {
+    const { damagedFiles } = this.#mounts.device;
+    if (damagedFiles.isEmpty) return;
+    const realPath = this.#realpath(path);
+    const file = this.#mounts.own.nameOf(isFailure(realPath) ? posix.resolve(path) : realPath);
+    damagedFiles.lookFor((damaged) => damaged === file);
+  }
+
+  #list(directory: Inode): readonly DirectoryEntry[] {
+    const { device, own } = this.#mounts;
+    device.damagedFiles.lookFor(
+      (damaged) => damaged === own.nameOf(posix.join(directory.path, posix.basename(damaged))),
+    );
+    return this.#mounts.list(directory);
+  }
+
   #open(path: string, flags: number, mode: number, owner?: Owner): Plan<number> {
+    if (!(flags & O_WRONLY)) this.#noteLookup(path);
     if (!(flags & O_CREAT)) {
       return this.#withNode({ path, follows: !(flags & O_NOFOLLOW) }, (node) => this.#openExisting(node, flags));
     }

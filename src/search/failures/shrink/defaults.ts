@@ -33,6 +33,15 @@ export function resetsOf(given: Case): readonly Reset[] {
 /** The network injects no random faults. Its latencies stay the same. */
 export const withoutPacketFaults = changeLinks({ lossPpm: 0, duplicatePpm: 0, stragglePpm: 0, corruptPpm: 0 });
 
+export function withoutHolds(given: Case): Case {
+  return { ...given, faults: given.faults.filter(({ verb }) => verb !== 'hold') };
+}
+
+export function withoutSkew(given: Case): Case {
+  const pins = given.pins.filter(({ decision }) => decision.about !== 'clock' || decision.what !== 'skew');
+  return { ...given, clocks: { ...given.clocks, skewUs: 0 }, pins };
+}
+
 function removalsFrom(given: Case, section: 'topology' | 'settings' | 'atLeast'): readonly Reset[] {
   const without = (values: object, removed: string) =>
     Object.fromEntries(Object.entries(values).filter(([key]) => key !== removed));

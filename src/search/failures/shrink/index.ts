@@ -8,7 +8,7 @@ import { explainFinding } from '../../../explain/index.ts';
 import { endsAtRealLimit, type System, traceOf } from '../../../run/index.ts';
 import type { Case } from '../../../scenario/index.ts';
 import type { PreparedScenario } from '../../load/prepare.ts';
-import { type ExplainedFailure, type Failure, lastEventOf } from '../failure.ts';
+import { type ExplainedFailure, type Failure, lastEventOf, withNeedsOf } from '../failure.ts';
 import { withRoomsInCase } from '../migration.ts';
 import { withFewerTests } from './fewer-tests.ts';
 import { runsWithFewerUsers } from './fewer-users.ts';
@@ -59,7 +59,7 @@ export function shrinkAndExplain(
   if (shrunk?.run === undefined) return shrunk;
   const { failure } = shrunk;
   const { result, details, violation } = shrunk.run;
-  return { failure, report: explainFinding(traceOf(details), result, violation) };
+  return { failure, report: withNeedsOf(failure, explainFinding(traceOf(details), result, violation)) };
 }
 
 function shrinkRun(system: PreparedScenario, stored: Failure, settings: ShrinkSettings) {

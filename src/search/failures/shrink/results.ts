@@ -44,7 +44,7 @@ export class Results {
   #sizeBeforeShrinking: number | undefined;
   /** Undefined until a simpler case fits into a file. */
   #latest: SavableRun | undefined;
-  #needs: Pick<Effort, 'values' | 'verdictWithout'> = {};
+  #needs: Pick<Effort, 'values' | 'needs' | 'verdictWithout'> = {};
 
   constructor(
     system: PreparedScenario,
@@ -85,9 +85,11 @@ export class Results {
     const saved = savable(best, this.#given);
     if (saved?.case !== best.case) return;
     const values = shrinker.neededValues();
-    if (isMinimal) this.#latest = saved;
+    const needs = shrinker.needs();
+    if (isMinimal || needs !== undefined) this.#latest = saved;
     this.#needs = {
       ...(values.length > 0 && { values }),
+      ...(needs && { needs }),
       ...(isMinimal && { verdictWithout: (name) => shrinker.verdictWithout(name) }),
     };
   }
@@ -128,7 +130,7 @@ function reportedElementsOf(all: readonly CaseElement[]): readonly CaseElement[]
   return all.some(isChoice) ? [...all.filter((element) => !isChoice(element)), exactTiming] : all;
 }
 
-interface Effort extends Pick<Counterexample, 'sizeBeforeShrinking' | 'runs' | 'values'> {
+interface Effort extends Pick<Counterexample, 'sizeBeforeShrinking' | 'runs' | 'values' | 'needs'> {
   /** Returns how the run ends without a given element. Undefined unless every element is known to be needed. */
   readonly verdictWithout?: ((name: string) => string | undefined) | undefined;
 }

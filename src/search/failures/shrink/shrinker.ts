@@ -2,8 +2,11 @@
  * The shrinker's main loop. Each pass proposes edits of the simplest failing case, and each trial run combines the edits
  * with the greatest expected gain. If a trial no longer fails, its edits are less likely to be chosen again.
  */
+import { isDeepStrictEqual } from 'node:util';
 import { assert } from '../../../base/assert.ts';
+import type { Needs } from '../../../run/evidence.ts';
 import { type Case, isRecordedFault, isRecordedOperation } from '../../../scenario/index.ts';
+import { withoutHolds, withoutSkew } from './defaults.ts';
 import { combined, type Edit, recordedFaultsOf, withTimingOf } from './edit.ts';
 import { isChoice, withoutElements } from './elements.ts';
 import { isSimpler, sizeOf } from './measure.ts';
@@ -65,6 +68,7 @@ export class Shrinker {
       if (isSmall) this.#reduce(simplifyDetails);
       mayGainMore = isSmall ? this.#removeOneElement() || this.#lowerValues() : this.#best !== before;
     }
+    this.#trials.beyondBudget(() => this.#removeSuspects());
     return this.#best.elements.every(({ name }) => this.verdictWithout(name) !== undefined);
   }
 
@@ -82,6 +86,26 @@ export class Shrinker {
     return this.#milderValues.flatMap(
       (valuesOf) => valuesOf(this.#best).findLast(({ edit }) => passes(edit))?.value ?? [],
     );
+  }
+
+  /** Undefined if no run has shown that the simplest case needs its holds, or the skew of its clocks. */
+  needs(): Needs | undefined {
+    const { case: best } = this.#best;
+    const passes = (edit: Edit) => this.#trials.verdict({ case: edit(best) }) === 'passed';
+    const needs: Needs = {
+      ...(passes(withoutHolds) && { holds: true }),
+      ...(passes(withoutSkew) && { skewUs: best.clocks.skewUs }),
+    };
+    return Object.keys(needs).length === 0 ? undefined : needs;
+  }
+
+  /** A block names a race or a skew only if the simplest case passes without it, so these runs come last. */
+  #removeSuspects(): void {
+    const isNeedless = (edit: Edit) => {
+      const edited = edit(this.#best.case);
+      return !isDeepStrictEqual(edited, this.#best.case) && this.consider(this.#trials.reproduce({ case: edited }));
+    };
+    if (isNeedless(withoutHolds) || isNeedless(withoutSkew)) this.#removeSuspects();
   }
 
   #reduce(pass: Pass): void {

@@ -122,7 +122,7 @@ export class Trials {
   events = 0;
   #costUs = 0;
   readonly #system: System;
-  readonly #limits: TrialLimits;
+  #limits: TrialLimits;
   readonly #found: Finding;
   readonly #otherKeys: readonly FindingKey[];
   readonly #maxTotalEvents: number;
@@ -161,6 +161,14 @@ export class Trials {
   hasUsed(share: number): boolean {
     const { runs = defaultRuns } = this.#limits;
     return this.#hasSpent(share) || this.runs >= share * runs || this.events >= share * this.#maxTotalEvents;
+  }
+
+  /** The trials of `action` may exceed the budget of simulated cost, but not the number of runs or the deadline. */
+  beyondBudget(action: () => void): void {
+    const limits = this.#limits;
+    this.#limits = { ...limits, budgetUs: undefined };
+    action();
+    this.#limits = limits;
   }
 
   #hasSpent(share: number): boolean {

@@ -338,10 +338,10 @@ describe('excluded', () => {
 
   it('forbids a message or an edit that is sent after the acknowledgement', () => {
     expect(findingsOf([removing, acknowledged('k'), send('m4'), allShow('m1 m2 m3 m4')])).toEqual([
-      'excluded: c got m4, which was sent after its removal from general was acknowledged',
+      'excluded: c delivered m4, which was sent after its removal from general was acknowledged',
     ]);
     expect(findingsOf([removing, acknowledged('k'), edit('v1', 'acknowledged'), allShow('m1 m2=v1 m3')])).toEqual([
-      expect.stringMatching(/^excluded: c got the edit v1/),
+      expect.stringMatching(/^excluded: c delivered the edit v1/),
     ]);
   });
 
@@ -349,7 +349,7 @@ describe('excluded', () => {
     const gets = (body: string) => ({ event: 'delivered', node: 'd', message: 'm2', body });
     const member = [{ event: 'joined', node: 'd' }, gets('v0'), { ...removing, node: 'd' }, acknowledged('k')];
     expect(findingsOf([member, edit('v1', 'acknowledged'), allShow('m1 m2=v1 m3'), gets('v1')])).toEqual([
-      expect.stringMatching(/^excluded: d got the edit v1/),
+      expect.stringMatching(/^excluded: d delivered the edit v1/),
     ]);
   });
 
@@ -360,7 +360,7 @@ describe('excluded', () => {
       leak,
       { event: 'delivered', node: 'd', message: 'm4' },
     ];
-    expect(findingsOf(lines('joined', 'subscribed'))).toEqual([expect.stringMatching(/^excluded: d got m4/)]);
+    expect(findingsOf(lines('joined', 'subscribed'))).toEqual([expect.stringMatching(/^excluded: d delivered m4/)]);
     expect(checkHistory(record(lines('joined')), { isComplete: true, guarantees: {} }).counts.exempted).toEqual([
       { kind: 'unexpected', reason: 'logging-in', count: 1 },
     ]);

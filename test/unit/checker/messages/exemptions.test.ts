@@ -541,7 +541,10 @@ describe('among peers', () => {
   it('no fault exempts the loss of the message of a correct sender', () => {
     const { findings } = check({}, peers, at(100, 'a broadcast m'), outageOf('b'));
     expect(causesOf(findings)).toMatchObject([
-      { check: 'validity', description: 'm was sent by a, which has not crashed since, and no client ever got it' },
+      {
+        check: 'validity',
+        description: 'm was sent by a, which has not crashed since, and no client ever delivered it',
+      },
     ]);
   });
 

@@ -154,8 +154,8 @@ describeHistories('integrity', covered, [
 ]);
 
 it.each([
-  ['', /no member ever got it in side$/],
-  ['c1 delivers a at 1 in side;', /never got a in side, which c1 got$/],
+  ['', /no member ever delivered it in side$/],
+  ['c1 delivers a at 1 in side;', /never delivered a in side, which c1 delivered$/],
 ])('names the room that lacks a message if a client got it in another room: %s', (delivery, sentence) => {
   const history = `c1 broadcasts a in side; c1 learns a acknowledged; c2 delivers a at 1; ${delivery} overdue; ended`;
   const { violations } = checkScript(history, { observes: [] }).findings(true);

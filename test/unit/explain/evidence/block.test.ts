@@ -18,8 +18,10 @@ import {
   passed,
   powerCycle,
   prints,
+  report,
   restart,
   server,
+  socket,
   start,
   text,
   uploaded,
@@ -29,6 +31,7 @@ import { linesOf } from '../../../support/summary.ts';
 import type { PartialEntry as Entry } from '../../../support/trace.ts';
 
 describe('a block with too many rows', () => {
+  const backend = socket(server, db);
   const words = [...'abcdefghijklmnopqrst'].map((letter) => letter.repeat(5));
   const chatter = words.flatMap((word) => [...first.asks(`get ${word}`), ...first.answers(`has ${word} `.repeat(12))]);
   const error = `Error: ${'the pool has no connection left, '.repeat(4)}so the row is dropped`;
@@ -42,10 +45,26 @@ describe('a block with too many rows', () => {
     expect(widestOf(lines)).toBeLessThanOrEqual(100);
   });
 
-  it('keeps its paths, its faults and its whole errors, and counts the other rows', () => {
-    expectInOrder(factsOf(block), /^server → c2 .* never$/, /^! c3 goes offline/, new RegExp(error));
+  it('keeps its paths, its faults and then the requests of the receiver, and counts the other rows', () => {
+    expectInOrder(factsOf(block), /^server → c2 .* never$/, /^c2 → server get/, /^! c3 goes offline/);
+    expect(factsOf(block)).not.toContain('Error');
     expect(block.omitted).toBe(full.evidence!.steps.length - block.steps.length);
     expect(printedBlockOf(full)).toContain(`${block.omitted} more rows`);
+  });
+
+  it('keeps a whole error before the traffic of others', () => {
+    const others = words.flatMap((word) => [...backend.asks(`get ${word}`), ...backend.answers(`has ${word}`)]);
+    const crowded = blockOf(reportOf([backend.connect, passed('c1-1'), uploaded('c1-2'), others, late], missed));
+    expect(crowded.omitted).toBeGreaterThan(0);
+    expect(factsOf(crowded)).toContain(error);
+  });
+
+  it('keeps each kind of fault, and its title names them', () => {
+    const errors = words.map((word) => prints(`${error} ${word}\n`));
+    const crashes = Array.from({ length: 20 }, () => restart(server)).flat();
+    const crowded = blockOf(reportOf([outage(c3), passed('c1-1'), crashes, uploaded('c1-2'), errors, chatter], missed));
+    expect(crowded.title).toBe('A client misses a message after a disconnect and a crash');
+    expectInOrder(factsOf(crowded), /^! c3 goes offline/, /^! server crashes/);
   });
 
   it('keeps all rows if it is verbose', () => {
@@ -56,8 +75,8 @@ describe('a block with too many rows', () => {
   it('counts the repetitions of a fault', () => {
     const crashes = Array.from({ length: 40 }, () => restart(server)).flat();
     const facts = factsOf(blockOf(reportOf([crashes, asked('c1-2'), outage(c2), crashes], missed)));
-    expectInOrder(facts, /^! server crashes/, /^! c2 goes offline/, /^! server crashes.* of 80/);
-    expect(facts.match(/^!/gm)).toHaveLength(3);
+    expectInOrder(facts, /^! server crashes.* of 80/, /^! c2 goes offline/, /^! server crashes/);
+    expect(facts.match(/^!/gm)).toHaveLength(12);
   });
 });
 
@@ -140,4 +159,28 @@ describe('`Trace`', () => {
     expect(linesOf(blockOf(report), 'Trace')).toEqual([expect.stringMatching(missing)]);
     expect(findingJson(report, undefined).missing).toMatch(missing);
   });
+});
+
+describe('the clocks', () => {
+  const blockWith = (skewUs: number, needs?: object) => {
+    const report = reportOf([passed('c1-1'), uploaded('c1-2')], missed, { clocks: { skewUs, driftPpm: 0 } });
+    return printedBlockOf({ ...report, ...(needs && { needs }) });
+  };
+
+  it('are not named for a healthy skew, unless the case has passed without it', () => {
+    expect(blockWith(5_000)).not.toMatch(/clock/);
+    expect(blockWith(5_000, { skewUs: 5_000 })).toMatch(/Needs +a skew of the clocks, here up to 5ms/);
+  });
+
+  it('have a row and a place in the title if they are a fault', () => {
+    expectInOrder(blockWith(2_000_000), /after a clock fault/, /! 0.000s +clocks +are off by up to 2s/);
+  });
+});
+
+it('a foreign message has a plain title and its whole text', () => {
+  const foreign = { id: 'Somebody', bytes: Buffer.from('Somebody joined the room') };
+  const finding = { kind: 'unexpected', check: 'never-broadcast', messageId: 'Somebody', nodes: [c2] } as const;
+  const block = blockOf(reportOf([report(c2, 'delivered', 'general', 0, foreign)], finding));
+  expect(block.title).toBe('A message appears that nobody sent to that room');
+  expect(factsOf(block)).toContain('✗ c2 delivers "Somebody joined the room"');
 });

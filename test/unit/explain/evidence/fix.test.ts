@@ -66,6 +66,11 @@ describe('a write that a power loss has taken', () => {
     expect(following(...steps).fix).toBeUndefined();
   });
 
+  it('has neither a fix nor a code frame if no program has looked for the file since', () => {
+    const { fix, codeFrame } = following(stored, answered, losesWrite('c1-2', { isLookedFor: false }));
+    expect([fix, codeFrame]).toEqual([undefined, undefined]);
+  });
+
   it.each(['not-delivered', 'duplicated'] as const)('has no fix if the finding is %s', (kind) => {
     expect(evidenceOf([uploaded('c1-2'), stored, answered, loss], { ...missed, kind }).fix).toBeUndefined();
   });

@@ -98,7 +98,7 @@ describe('a long run has the sentences and the table of a complete trace', () =>
 
   it('for a stall', () => {
     const { partial, complete } = evidenceOfLongRun('dropped', 'stuck', steady);
-    expect(partial.sentences[0]).toMatch(/reached 99 clients, but not c3$/);
+    expect(partial.sentences[1]).toMatch(/reached 99 clients, but not c3$/);
     expect([partial.sentences, tableOf(partial)]).toEqual([complete.sentences, tableOf(complete)]);
   });
 
@@ -144,7 +144,7 @@ describe('the evidence is silent about the part that a trace lacks', () => {
   it('gives a count as a lower bound', () => {
     const errors = [1, 2, 3].map(() => prints('Error: closed\n', c2));
     const { steps } = evidenceOf([idle, asked('c1-2'), errors], missed, late);
-    expect(steps.map(({ text }) => text)).toContainEqual(expect.stringContaining('(1 of at least 3)'));
+    expect(steps.map(({ text }) => text)).toContainEqual(expect.stringContaining('(at least three times)'));
   });
 });
 

@@ -73,15 +73,15 @@ it('each distinct error is shown once, with its count and the other nodes that p
   ]);
 });
 
-it('the error of a client that has left is shown only for the target, and with that leave', () => {
+it('a client that has left shows its leave if it is the target, and never the errors of that leave', () => {
   const absence = (node: number) => [
     leaves(node),
     prints('receive failed: aborted\n', node),
     operation(node, { kind: 'connect' }),
   ];
   const facts = factsAfter([passed('c1-1'), absence(c3), absence(c2), uploaded('c1-2')], missed);
-  expect(facts).toMatch(/^c2 leaves \(goes offline\), until .*\nc2 prints: receive failed: aborted$/m);
-  expect(facts).not.toContain('c3');
+  expect(facts).toMatch(/^! c2 leaves \(goes offline\), until /m);
+  expect(facts).not.toMatch(/c3|aborted/);
 });
 
 it('the error of a disconnect after the finding is not shown', () => {
@@ -89,6 +89,27 @@ it('the error of a disconnect after the finding is not shown', () => {
   const before = [passed('c1-1'), uploaded('c1-2'), passed('c1-3')];
   const event = start.length + before.flat().length;
   expect(factsAfter([...before, later], { ...missed, event, atUs: (event - 1) * 10_000 })).not.toContain('prints');
+});
+
+it('an error after the violation is not shown', () => {
+  const before = [passed('c1-1'), uploaded('c1-2'), passed('c1-3')];
+  const event = start.length + before.flat().length;
+  const finding = { ...missed, event, atUs: (event - 1) * 10_000 };
+  expect(factsAfter([...before, prints('error: too late\n')], finding)).not.toContain('prints');
+});
+
+it('an error from before the workload is shown only if the finding is too', () => {
+  const error = prints('FATAL:  role "app" does not exist\n');
+  expect(printedAfter(error, passed('c1-1'), uploaded('c1-2'))).toEqual([]);
+  expect(printedAfter(error)).toHaveLength(1);
+});
+
+it('each program has at most three lines, and its errors come first', () => {
+  const lines = ['c1-2 is queued', 'error: one', 'error: two', 'error: three', 'error: four'];
+  expect(printedBy(...lines.map((line) => prints(`${line}\n`)), prints('error: five\n', db))).toEqual([
+    ...lines.slice(1, 4).map((line) => `server prints: ${line}`),
+    'db prints: error: five',
+  ]);
 });
 
 it('errors of one shape stay apart if their codes differ', () => {

@@ -35,9 +35,9 @@ describe('a missing message stands beside the last one that reached its receiver
   const following = (...steps: Steps) => [passed('c1-0'), passed('c1-1'), ...steps, idle];
 
   it.each<[string, Steps, RegExp]>([
-    ['stays at its sender', [asked('c1-2')], /^c1 → server c1-1 .* never$/m],
+    ['stays at its sender', [asked('c1-2')], /^c1 → server writes it .* never$/m],
     ['is not read by the server', [asked('c1-2'), sender.write(c1, text('c1-2'))], /^c1 → server c1-2, never read/m],
-    ['stays at the server', [uploaded('c1-2')], /^server → c2 c1-1 .* never$/m],
+    ['stays at the server', [uploaded('c1-2')], /^server → c2 writes it .* never$/m],
     ['is not read by the client', [uploaded('c1-2'), first.write(server, text('c1-2'))], /→ c2 c1-2, never read/],
   ])('and %s', (_, steps, row) => {
     const evidence = evidenceOf(following(...steps), missed);
@@ -125,9 +125,54 @@ describe('without an earlier message, the path joins the other events', () => {
 it('a stall follows a message that was sent after the new subscription', () => {
   const away = [operation(c2, { kind: 'disconnect' }), uploaded('c1-2'), operation(c2, { kind: 'connect' })];
   const back = [uploaded('c1-3'), reconnect, report(c2, 'subscribed', 'general'), uploaded('c1-4'), uploaded('c1-5')];
-  const { paths, sentences } = evidenceOf([passed('c1-1'), ...away, ...back], stuck);
+  const { paths, sentences } = evidenceOf([passed('c1-1'), ...away, ...back], { ...stuck, faults: ['disconnects'] });
   expect(paths?.columns).toEqual(['c1-1', 'c1-4']);
-  expect(sentences.slice(0, 1)).toEqual([expect.stringMatching(/^c1-4 was not acknowledged .* no client/)]);
+  expect(sentences).toContainEqual(expect.stringMatching(/^c1-4 was not acknowledged .* no client/));
+});
+
+describe('a stall', () => {
+  const ids = (from: number, to: number) => Array.from({ length: to - from + 1 }, (_, nth) => `c1-${from + nth}`);
+
+  it('without a fault has the last message that worked, and the first that did not', () => {
+    const steps = [...ids(1, 60).map((id) => passed(id)), ...ids(61, 63).map(uploaded), reconnect, uploaded('c1-64')];
+    const { paths, sentences } = evidenceOf(steps, stuck);
+    expect(paths?.columns).toEqual(['c1-60', 'c1-61']);
+    expect(sentences).toEqual([
+      '60 messages were delivered, the last of them c1-60, but none of the 4 later ones',
+      'c1-61 was not acknowledged to c1, and reached no client',
+    ]);
+  });
+
+  it('of one client names its last delivery', () => {
+    const { sentences } = evidenceOf([passed('c1-1'), uploaded('c1-2'), delivers(c1, 'c1-2')], stuck);
+    expect(sentences[0]).toMatch(/^The last delivery of c2 was c1-1, at /);
+  });
+
+  it('names the clients that never subscribed, and their request without an answer', () => {
+    const facts = factsAfter([uploaded('c1-1')], stuck, { needsSubscriptions: true });
+    expectInOrder(facts, /^c2 never reported a subscription/, /^c2 → server subscribe .*, without an answer/);
+    const subscribed = [first.answers('ok'), report(c2, 'subscribed', 'general'), uploaded('c1-1')];
+    expect(factsAfter(subscribed, stuck, { needsSubscriptions: true })).not.toMatch(/subscription|an answer/);
+  });
+});
+
+it('a step that a message never made quotes nothing, and the earlier write has a row of its own', () => {
+  const pushed = [...uploaded('c1-1'), ...first.answers(`push 7 ${text('c1-1')}`), delivers(c2, 'c1-1')];
+  const facts = factsAfter([pushed, uploaded('c1-2')], missed);
+  expectInOrder(facts, /^server → c2 writes it .* never$/, /^server → c2 push 7 c1-1$/);
+});
+
+it('a wrong order marks the delivery that breaks it', () => {
+  const late = [...first.answers(text('c1-1')), delivers(c2, 'c1-1')];
+  const finding = { kind: 'out-of-order', messageId: 'c1-1', related: 'c1-2', nodes: [c2] } as const;
+  expect(factsAfter([uploaded('c1-1'), passed('c1-2'), late], finding)).toMatch(/^✗ c2 delivers it/m);
+});
+
+it('a duplicate has the request that its receiver has written twice', () => {
+  const again = [...first.answers(text('c1-1')), delivers(c2, 'c1-1')];
+  const steps = [first.asks('subscribe general after 0'), passed('c1-1'), again];
+  const facts = factsAfter(steps, { kind: 'duplicated', messageId: 'c1-1', nodes: [c2] });
+  expect(facts.match(/^c2 → server subscribe general after 0$/gm)).toHaveLength(2);
 });
 
 describe('a duplicate has its two copies', () => {

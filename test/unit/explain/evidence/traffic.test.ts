@@ -35,7 +35,7 @@ describe('what else happened', () => {
     const back = [...reconnect, ...second.answers('nothing new')];
     const facts = factsAfter([passed('c1-1'), outage(c2), uploaded('c1-2'), back, pings(second)], missed);
     expectInOrder(facts, /^! c2 goes offline, until/, /^c2 → server subscribe general after 2.*was 0/, /nothing new/);
-    expect(facts.match(/ping.*/g)).toEqual([expect.stringContaining('of 5')]);
+    expect(facts.match(/ping.*/g)).toEqual([expect.stringContaining('(5 times)')]);
   });
 
   it('has the answer to a message that goes no further', () => {
@@ -104,15 +104,15 @@ describe('what else happened', () => {
     expect(factsAfter([uploaded('c1-2'), inOneEvent], finding)).toMatch(/^c1 receives progress/m);
   });
 
-  it('has one row for a crash loop, and the input before its first exit', () => {
+  it('has the exits of a crash loop, and the input before its first exit', () => {
     const exit: Entry[] = [
       { what: 'exit-reason', detail: 'bad JSON' },
       { what: 'crash', name: 'exit' },
       { what: 'boot' },
     ];
     const facts = factsAfter([sender.asks('{"say":'), exit, exit, exit], stuck);
-    expectInOrder(facts, /^c1 → server \{"say":/, /^! server ends with bad JSON.*of 3/);
-    expect(facts.match(/^!/gm)).toHaveLength(1);
+    expectInOrder(facts, /^c1 → server \{"say":/, /^! server ends with bad JSON/);
+    expect(facts.match(/^!/gm)).toHaveLength(3);
   });
 
   it('has a successful exit only if it comes after the first message', () => {
@@ -158,6 +158,12 @@ describe('the requests of an ended connection', () => {
     expect(notesAfter(first.call(c2, 'close'), second.connect, second.asks('resume'), passed('c1-0', second))).toEqual(
       [],
     );
+  });
+
+  it('are not listed for a link that the message never needed', () => {
+    const cleanup = [backend.connect, ...backend.asks('delete expired')];
+    const steps = [cleanup, passed('c1-1'), idle, restart(db), uploaded('c1-2'), idle];
+    expect(evidenceOf(steps, missed).connections.filter(({ text }) => text.includes('wrote'))).toEqual([]);
   });
 
   it('are listed between servers too', () => {

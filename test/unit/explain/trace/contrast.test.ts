@@ -13,6 +13,14 @@ it('shows both values where the earlier text differs', () => {
 });
 
 it.each([
+  ['at 10:20:31.5', 'at 10:21:30.5', 'at 10:21:30.5‹was 10:20:31.5›'],
+  ['{"key":"room:4","n":1}', '{"key":"room:5","n":1}', '{"key":"room:5‹was room:4›","n":1}'],
+  ['GET /a?since=5&q=%D0%B1', 'GET /a?since=7&q=%D0%B2', 'GET /a?since=7‹was 5›&q=%D0%B2‹was %D0%B1›'],
+])('compares whole words of %s', (earlier, text, expected) => {
+  expect(contrast(text, { earlier, keep: [], maxLength: 80 })).toBe(expected);
+});
+
+it.each([
   ['another shape', 'write 5 c1-2'],
   ['only another kept word', 'read 7 c1-1'],
 ])('marks nothing if the earlier text has %s', (_, earlier) => {

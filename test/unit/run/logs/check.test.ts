@@ -32,23 +32,23 @@ describe('a recorded history', () => {
   });
 
   it.each([
-    ['a missing message', ['1', '3'], ['not-delivered: b never got 2, which a got']],
-    ['a missing last message', ['1', '2'], ['not-delivered: b never got 3, which a got']],
-    ['a doubled message', ['1', '2', '1', '3'], ['duplicated: b got 1 twice']],
+    ['a missing message', ['1', '3'], ['not-delivered: b never delivered 2, which a delivered']],
+    ['a missing last message', ['1', '2'], ['not-delivered: b never delivered 3, which a delivered']],
+    ['a doubled message', ['1', '2', '1', '3'], ['duplicated: b delivered 1 twice']],
     [
       'a reordered message',
       ['1', '3', '2'],
       [
-        'out-of-order: b got 2 after 3, but a sent 2 first',
-        expect.stringMatching(/^out-of-order: .*, but (a got 2|b got 3) first$/),
+        'out-of-order: b delivered 2 after 3, but a sent 2 first',
+        expect.stringMatching(/^out-of-order: .*, but (a delivered 2|b delivered 3) first$/),
       ],
     ],
     [
       'an altered message',
       ['1', '2=too', '3'],
-      ['altered: b got 2 as "too" instead of "two" (3 characters instead of 3; the first difference is at 2)'],
+      ['altered: b delivered 2 as "too" instead of "two" (3 characters instead of 3; the first difference is at 2)'],
     ],
-    ['an invented message', ['1', '2', '3', '4'], ['not-delivered: a never got 4, which b got']],
+    ['an invented message', ['1', '2', '3', '4'], ['not-delivered: a never delivered 4, which b delivered']],
   ])('shows %s', (_, messages, findings) => {
     const deliveries = messages.map((message) => `b delivered ${message}`).join('\n');
     expect(found(`${sent}\n${deliveries}`)).toEqual(findings);
@@ -60,22 +60,22 @@ describe('a recorded history', () => {
     [
       'messages of one sender in another order',
       ['a broadcast 1', 'a broadcast 2', 'a delivered 2', 'a delivered 1'],
-      ['out-of-order: a got 1 after 2, but a sent 1 first'],
+      ['out-of-order: a delivered 1 after 2, but a sent 1 first'],
     ],
     [
       'a message before one that was acknowledged when it was sent',
       ['a broadcast 1', '1 acknowledged', 'b broadcast 2', 'a delivered 2', 'a delivered 1'],
-      ['out-of-order: a got 1 after 2, but 1 was acknowledged or delivered before 2 was sent'],
+      ['out-of-order: a delivered 1 after 2, but 1 was acknowledged or delivered before 2 was sent'],
     ],
     [
       'an acknowledged message that nobody is shown',
       ['a broadcast 1', '1 acknowledged', 'a broadcast 2', 'a delivered 2'],
-      ['lost: 1 was acknowledged to a, and no client ever got it'],
+      ['lost: 1 was acknowledged to a, and no client ever delivered it'],
     ],
     [
       'an acknowledged message that the only member skips before it leaves',
       ['a broadcast 1', 'a broadcast 2', '2 acknowledged', 'a broadcast 3', 'b delivered 1', 'b delivered 3', 'b left'],
-      ['lost: 2 was acknowledged to a, and no client ever got it'],
+      ['lost: 2 was acknowledged to a, and no client ever delivered it'],
     ],
     [
       'two members that get different messages next, and leave',
@@ -87,22 +87,22 @@ describe('a recorded history', () => {
     [
       'a rejected message that somebody is shown',
       ['a broadcast 1', '1 rejected', 'a delivered 1'],
-      ['unexpected: a got 1, which was rejected'],
+      ['unexpected: a delivered 1, which was rejected'],
     ],
     [
       'a message of another room',
       ['a broadcast 1 in x', 'a delivered 1 in y'],
-      ['unexpected: a got 1 in y, but it was sent in x'],
+      ['unexpected: a delivered 1 in y, but it was sent in x'],
     ],
     [
       'a message for somebody who has left',
       ['a broadcast 1', 'a delivered 1', 'a left', 'a broadcast 2', 'a delivered 2'],
-      ['unexpected: a got 2 in general, but is not a member'],
+      ['unexpected: a delivered 2 in general, but is not a member'],
     ],
     [
       'a member that is shown nothing',
       ['b joined', 'a broadcast 1', 'a delivered 1'],
-      ['not-delivered: b never got 1, which a got'],
+      ['not-delivered: b never delivered 1, which a delivered'],
     ],
   ])('shows %s', (_, lines, findings) => {
     expect(found(lines.join('\n'))).toEqual(findings);
@@ -146,14 +146,14 @@ describe('a recorded history', () => {
 
   it('names the lines that show a violation: of the node, and of another one', () => {
     const [violation] = checkLogs([`${sent}\nb delivered 1`, 'b delivered 3\nb delivered 2\nc joined']).findings;
-    expect(violation?.at).toEqual({ file: '2.jsonl', line: 2, description: 'b gets 2' });
+    expect(violation?.at).toEqual({ file: '2.jsonl', line: 2, description: 'b delivers 2' });
     expect(violation?.lines.map(({ file, line, description }) => `${file}:${line} ${description}`)).toEqual([
       '1.jsonl:2 a sends 2',
       '1.jsonl:3 a sends 3',
-      '1.jsonl:5 a gets 2',
-      '1.jsonl:6 a gets 3',
-      '2.jsonl:1 b gets 3',
-      '2.jsonl:2 b gets 2',
+      '1.jsonl:5 a delivers 2',
+      '1.jsonl:6 a delivers 3',
+      '2.jsonl:1 b delivers 3',
+      '2.jsonl:2 b delivers 2',
     ]);
   });
 
@@ -182,7 +182,7 @@ describe('a recorded history', () => {
     [
       'is shown messages again',
       `${sent}\nb delivered 1\nb delivered 2\nb delivered 1\nb delivered 2\nb delivered 3`,
-      'if b restarted and forgot the messages that it had got, log `restarted` at that time',
+      'if b restarted and forgot the messages that it had delivered, log `restarted` at that time',
     ],
     ['comes late', `${sent}\nb delivered 3`, 'if b joined after the first message, log `joined` at that time'],
     ['is shown too little', `${sent}\nb delivered 1`, 'if the log ends while messages are in flight, use --unfinished'],
@@ -266,7 +266,9 @@ describe('a node without deliveries', () => {
     ['that sends in a complete log', `${peers}; a joined; b joined; ${fromC}`, true],
     ['with deliveries in another room', `${peers}; c broadcast 0 in x; c delivered 0; ${fromC}`, false],
   ])('fails as a peer %s', (_, events, isComplete) => {
-    expect(checkLine(events, { isComplete }).findings).toMatchObject([{ description: 'c never got 1, which a got' }]);
+    expect(checkLine(events, { isComplete }).findings).toMatchObject([
+      { description: 'c never delivered 1, which a delivered' },
+    ]);
   });
 
   it.each([

@@ -40,7 +40,11 @@ describe('a message that reached nobody', () => {
   const lost = `${toBoth(1)}; ${sent(2)}`;
   const underLoad = `${toBoth(1)}; {"event":"broadcast","node":"a","message":"m2","underLoad":true}; m2 unknown`;
   table([
-    ['has no outcome', `${toBoth(1)}; ${sent(2, 10)}`, /^nobody got m2 \(1.jsonl:4\).*9 such.*log `acknowledged`/],
+    [
+      'has no outcome',
+      `${toBoth(1)}; ${sent(2, 10)}`,
+      /^nobody delivered m2 \(1.jsonl:4\).*9 such.*log `acknowledged`/,
+    ],
     ['is acknowledged', `${lost}; m2 acknowledged`, 'failed'],
     ['is rejected', `${lost}; m2 rejected`, 'passed'],
     ['is given up', `${lost}; m2 unknown`, /no fault that explains.*log `rejected`/],
@@ -56,7 +60,7 @@ describe('a message that reached nobody', () => {
     ['is a job', `${toB(1)}; ${sent(2)}`, /log `acknowledged`/, queue],
     ['may be lost in a fault', `${toBoth(1)}; ${acknowledged(2)}`, /log each `fault`/, atMostOnce],
     ['is lost in a fault', `${toBoth(1)}; ${acknowledged(2)}; ${crash}`, 'passed', atMostOnce],
-    ['has only an acknowledgement', `m0 acknowledged; ${toB(1)}`, /nobody got m0.*log `broadcast`/, queue],
+    ['has only an acknowledgement', `m0 acknowledged; ${toB(1)}`, /nobody delivered m0.*log `broadcast`/, queue],
     ['is not the only one', `b joined; ${sent(1, 3)}`, /nothing was delivered/],
   ]);
 });
@@ -67,10 +71,10 @@ describe('a client that leaves', () => {
   table([
     ['lacks the last message', lacksLast, 'passed'],
     ['lacks a message of the last second', timed(100, lacksLast), 'passed'],
-    ['has waited for a minute', timed(20_000, lacksLast), /^b never got m2.*before the client left/],
+    ['has waited for a minute', timed(20_000, lacksLast), /^b never delivered m2.*before the client left/],
     ['lacks most messages', `${lacksMost}; b left`, /before the client left/],
     ['has crashed, and lacks most messages', `${lacksMost}; b stopped`, 'passed'],
-    ['lacks a message that nobody got', `${toBoth(1)}; ${sent(2)}; a left; b left`, /log `acknowledged`/],
+    ['lacks a message that nobody delivered', `${toBoth(1)}; ${sent(2)}; a left; b left`, /log `acknowledged`/],
     ['joins again, and catches up', `${lacksMost}; b joined; ${got('b', 2, 9)}`, 'passed'],
     ['joins again, and does not catch up', `${lacksMost}; b joined`, /log `left`/],
   ]);
@@ -80,7 +84,7 @@ describe('a subscriber that lacks the first messages', () => {
   const late = `${sent(1, 3)}; ${got('a', 1, 3)}`;
   table(
     [
-      ['logs no subscription', `${late}; ${toBoth(4)}`, /^b never got m1.*log `subscribed`/],
+      ['logs no subscription', `${late}; ${toBoth(4)}`, /^b never delivered m1.*log `subscribed`/],
       [
         'logs none in a complete log',
         `a joined; b joined; ${late}; ${toBoth(4)}`,
@@ -96,13 +100,17 @@ describe('a subscriber that lacks the first messages', () => {
 describe('a message without a broadcast', () => {
   const ghost = 'a delivered ghost; b delivered ghost';
   table([
-    ['may be invented', `${toBoth(1)}; ${ghost}`, /^a got ghost \(1.jsonl:4\).*log `broadcast`/],
+    ['may be invented', `${toBoth(1)}; ${ghost}`, /^a delivered ghost \(1.jsonl:4\).*log `broadcast`/],
     ['may be invented at the start', `${ghost}; ${toBoth(1)}`, /log `broadcast`/],
-    ['may be invented by a read', `${toBoth(1)}; {"event":"read","node":"c","messages":["x","m1"]}`, /^a read got x/],
+    [
+      'may be invented by a read',
+      `${toBoth(1)}; {"event":"read","node":"c","messages":["x","m1"]}`,
+      /^a read delivered x/,
+    ],
     ['is invented in a complete log', `a joined; b joined; ${toBoth(1)}; ${ghost}`, 'failed', { isComplete: true }],
     ['is in a log of receivers', `${got('a', 1, 3)}; ${got('b', 1, 3)}`, 'passed'],
-    ['is missing at a member', `${got('a', 1, 3)}; ${got('b', 3)}`, /^b never got m1.*`joined`/],
-    ['is missing at a member that has left', `${got('a', 1, 3)}; ${got('b', 2)}; b left`, /^b never got m1/],
+    ['is missing at a member', `${got('a', 1, 3)}; ${got('b', 3)}`, /^b never delivered m1.*`joined`/],
+    ['is missing at a member that has left', `${got('a', 1, 3)}; ${got('b', 2)}; b left`, /^b never delivered m1/],
     ['is older than a member', `${got('a', 1, 2)}; b joined; ${got('a', 3)}; ${got('b', 3)}`, 'passed'],
   ]);
 });
@@ -132,19 +140,19 @@ describe('several files', () => {
   const unfinished = { isUnfinished: true };
   table([
     ['have every delivery', `a joined; ${ofA} | b joined; ${got('b', 1, 9)}`, 'passed'],
-    ['do not show when a client joined', `${ofA} | b joined; ${got('b', 9)}`, /^b never got m1.*join the files/],
+    ['do not show when a client joined', `${ofA} | b joined; ${got('b', 9)}`, /^b never delivered m1.*join the files/],
     ['show that a client left', `${ofA} | b joined; ${got('b', 1, 2)}; b left`, 'passed'],
     ['show that a client came back', `${ofA} | b joined; ${got('b', 1, 8)}; b joined; ${got('b', 9)}`, 'passed'],
     ['begin and end at different times', `${ofA} | ${got('b', 3, 7)}`, 'passed', unfinished],
-    ['end a minute apart', `${timed(6_000, sent(1, 11))} | 0 ${got('b', 1)}`, /^nobody got/, unfinished],
+    ['end a minute apart', `${timed(6_000, sent(1, 11))} | 0 ${got('b', 1)}`, /^nobody delivered/, unfinished],
     [
       'go on long after a client got its last message',
       `${timed(6_000, sent(1, 20))} | ${timed(6_000, got('b', 1, 12))}; 200000 b disconnected`,
-      /^nobody got m13/,
+      /^nobody delivered m13/,
       unfinished,
     ],
-    ['share only the last message', `${ofA} | ${got('b', 9)}`, /^b never got/, unfinished],
-    ['share only the first message', `${ofA} | ${got('b', 1)}`, /^b never got/, unfinished],
+    ['share only the last message', `${ofA} | ${got('b', 9)}`, /^b never delivered/, unfinished],
+    ['share only the first message', `${ofA} | ${got('b', 1)}`, /^b never delivered/, unfinished],
   ]);
 });
 
@@ -158,34 +166,38 @@ describe('an unfinished log', () => {
   table(
     [
       ['ends with unanswered sends', `${toBoth(1)}; ${sent(2, 6)}`, 'passed'],
-      ['has no times, and hardly anything but unanswered sends', `${toBoth(1)}; ${sent(2, 100)}`, /^nobody got m2/],
-      ['has no times, and a client that stops in the middle', goesDeaf, /^b never got m51/],
+      [
+        'has no times, and hardly anything but unanswered sends',
+        `${toBoth(1)}; ${sent(2, 100)}`,
+        /^nobody delivered m2/,
+      ],
+      ['has no times, and a client that stops in the middle', goesDeaf, /^b never delivered m51/],
       [
         'has a fault that never ends',
         `${timed(1, `${toBoth(1)}; ${crash}; ${acknowledged(2)}`)}; 3000000 c joined`,
         /in flight/,
       ],
       ['ends with the sends of the last second', timed(100, `${toBoth(1)}; ${sent(2, 10)}`), 'passed'],
-      ['ends with the sends of a minute', timed(6_000, `${toBoth(1)}; ${sent(2, 10)}`), /^nobody got m2/],
+      ['ends with the sends of a minute', timed(6_000, `${toBoth(1)}; ${sent(2, 10)}`), /^nobody delivered m2/],
       ['ends with concurrent sends', `${toBoth(1)}; ${sent(2)}; b broadcast x; a delivered x`, 'passed'],
       ['ends during a fault', `${timed(1, `${toBoth(1)}; ${acknowledged(2)}; ${crash}`)}; 60000 c joined`, 'passed'],
       ['ends a minute after a send', `${timed(1, `${toBoth(1)}; ${acknowledged(2)}`)}; 60000 c joined`, /in flight/],
       ['ends within the deadline', timed(6_000, `${toBoth(1)}; ${acknowledged(2)}`), 'passed', { latencyMs: 20_000 }],
-      ['lacks an unanswered message in the middle', unanswered, /^nobody got m5/],
-      ['lacks one, in any order', unanswered, /^nobody got m5/, anyOrder],
+      ['lacks an unanswered message in the middle', unanswered, /^nobody delivered m5/],
+      ['lacks one, in any order', unanswered, /^nobody delivered m5/, anyOrder],
       ['lacks an acknowledged message in the middle', dropped, 'failed'],
-      ['lacks one, in any order and within a second', timed(1, dropped), /^nobody got m7.*in flight/, anyOrder],
-      ['lacks a job in the middle', dropped, /^nobody got m7/, queue],
-      ['has a client that got only the first message', stalled, /^b never got m2/],
+      ['lacks one, in any order and within a second', timed(1, dropped), /^nobody delivered m7.*in flight/, anyOrder],
+      ['lacks a job in the middle', dropped, /^nobody delivered m7/, queue],
+      ['has a client that got only the first message', stalled, /^b never delivered m2/],
       [
         'has a gap, and more messages in flight than the ledger lists',
         timed(1, manyInFlight),
-        /^a never got m2/,
+        /^a never delivered m2/,
         anyOrder,
       ],
       ['begins with an older message', `${sent(1)}; b delivered old; ${got('b', 1)}`, 'passed'],
       ['has an older message in a history', `${toBoth(1, 2)}; ${history}`, 'passed'],
-      ['has an unsent message in the middle', `${toB(1, 3)}; b delivered x; ${toB(4, 6)}`, /^b got x/],
+      ['has an unsent message in the middle', `${toB(1, 3)}; b delivered x; ${toB(4, 6)}`, /^b delivered x/],
     ],
     { isUnfinished: true },
   );
@@ -199,7 +211,7 @@ describe('a deadline', () => {
       ['needs the time of the send', timed(1, `${got('a', 1)}; ${got('b', 1)}`), /deadline cannot.*`broadcast`/],
       ['needs a send before the acknowledgement', timed(1, `m1 acknowledged; ${toB(1)}`), /deadline cannot/],
       ['spares a message at the start of an unfinished log', unsent(100), 'passed', { isUnfinished: true }],
-      ['spares no later one', unsent(800), /^b got old.*deadline cannot/, { isUnfinished: true }],
+      ['spares no later one', unsent(800), /^b delivered old.*deadline cannot/, { isUnfinished: true }],
     ],
     { latencyMs: 500 },
   );

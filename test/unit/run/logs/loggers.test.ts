@@ -38,7 +38,7 @@ describe('the output of a logger', () => {
   ])('is read from %s', async (logger, hasTimes) => {
     const checked = await check([outputOf(logger)]);
     expect(checked).toMatchObject({ exitCode: 1, nodes: 2, deliveries: 3, skippedLines: 3, skippedEvents: ['login'] });
-    expect(checked.findings).toMatchObject([{ description: 'bob got m1 twice', at: { line: 9 } }]);
+    expect(checked.findings).toMatchObject([{ description: 'bob delivered m1 twice', at: { line: 9 } }]);
     expect(checked.spanUs !== null).toBe(hasTimes);
   });
 

@@ -1,0 +1,93 @@
+/** Selects the faults and exits before the violation, and the holds and absences that are no faults. */
+import { groupBy } from '../../base/lists.ts';
+import type { NodeId } from '../../contract/index.ts';
+import type { RankedStep } from '../../run/evidence.ts';
+import { hasWrongClocks } from '../../scenario/fault-classes.ts';
+import { formatDuration } from '../../scenario/index.ts';
+import { isPacketEntry, operationOf, sidesOf } from '../../simulator/index.ts';
+import { endOfHoldUs } from '../graph/operations.ts';
+import { beginsFault, endOfFault, isLeave, nounOfFault } from '../rows/faults.ts';
+import type { Line } from '../rows/lines.ts';
+import { shapeOf } from '../trace/contrast.ts';
+import { aroundFocus, type Candidate, candidates, linesWhere, type Scope, Tier } from './scope.ts';
+
+/** A run that is not shrunk may have hundreds of faults. So many rows always stay, and as many more may. */
+const maxRows = 6;
+
+/** The faults and exits, and the target's leaves, in order of time. */
+function allFaultsOf(scope: Scope): readonly Line[] {
+  const { graph, finding, target, hasWorked, startIndex } = scope;
+  // The final crash of all servers precedes some reads, and belongs only to a finding that counts it.
+  const endIndex = finding.faults.length === 0 ? graph.finalReadsIndex : scope.endIndex;
+  const faults = linesWhere(scope, (entry, index) => index < endIndex && beginsFault(graph, entry, index));
+  // A leave says nothing if a message has still arrived after the return.
+  const isRecent = (index: number) => !hasWorked || (endOfFault(graph, index) ?? endIndex) > startIndex;
+  const leaves = linesWhere(scope, (entry, index) => {
+    return entry.node === target && index < endIndex && isLeave(entry) && isRecent(index);
+  });
+  return [...faults, ...aroundFocus(scope, leaves)].sort((one, other) => one.index - other.index);
+}
+
+/** The names of the faults for a title, which does not depend on the rows that fit. */
+export function faultNounsOf(scope: Scope): readonly string[] {
+  const nouns = allFaultsOf(scope).flatMap(({ index }) => nounOfFault(scope.graph.at(index)) ?? []);
+  return [...new Set([...clockStepsOf(scope).map(() => 'a clock fault'), ...nouns])];
+}
+
+/** Wrong clocks are a fault of the whole run, so the trace has no entry for them. */
+export function clockStepsOf({ graph }: Scope): readonly RankedStep[] {
+  const { clocks } = graph.trace;
+  if (clocks === undefined || !hasWrongClocks({ clocks })) return [];
+  const errors = [
+    clocks.skewUs > 0 && `are off by up to ${formatDuration(clocks.skewUs)}`,
+    clocks.driftPpm > 0 && 'drift',
+  ];
+  return [{ atUs: 0, event: 0, actor: 'clocks', text: errors.filter(Boolean).join(', and '), mark: 'fault', rank: 0 }];
+}
+
+/**
+ * Each kind of fault has a row in every block. Of many faults, those nearest to the paths in place and time have their
+ * own rows, and the first of those counts the faults of its kind.
+ */
+export function faultsOf(scope: Scope): readonly Candidate[] {
+  const { graph, nodes, shown, startIndex, focusIndex } = scope;
+  const ofPaths = new Set([...shown].flatMap((index) => graph.writtenAt(index)?.faults ?? []));
+  const matters = (node: NodeId) => nodes.includes(node) || !graph.isOnlyClient(node);
+  const placed = allFaultsOf(scope).map(({ index }) => {
+    const entry = graph.at(index);
+    const isOfPacket = isPacketEntry(entry);
+    const isNear = isOfPacket ? ofPaths.has(index) : sidesOf(entry).every((side) => side.some(matters));
+    const sinceEndUs = graph.timeOf(startIndex) - graph.timeOf(endOfFault(graph, index) ?? index);
+    const distanceUs = Math.max(0, sinceEndUs, graph.timeOf(index) - graph.timeOf(focusIndex));
+    const kind = nounOfFault(entry) ?? `${entry.node} ${entry.what === 'exit-reason' ? shapeOf(entry.detail) : ''}`;
+    return { index, kind, isOfPacket, isNear, distanceUs };
+  });
+  placed.sort((one, other) => Number(other.isNear) - Number(one.isNear) || one.distanceUs - other.distanceUs);
+  const kinds = groupBy(placed, ({ kind }) => kind);
+  const further = placed.filter((fault) => kinds.every(([first]) => first !== fault));
+  const eligible = placed.length <= maxRows ? further : further.filter(({ isNear }) => isNear);
+  const main = eligible.slice(0, Math.max(0, maxRows - kinds.length));
+  const others = further.filter((fault) => !main.includes(fault));
+  const firsts = kinds.map((same) => {
+    const [{ index, kind }] = same;
+    return { index, count: others.some((fault) => fault.kind === kind) ? same.length : 1 };
+  });
+  const spare = others.filter(({ isOfPacket, isNear }) => isNear || !isOfPacket).slice(0, maxRows);
+  const tierOfSpare = spare.length === others.length ? Tier.decisive : Tier.far;
+  const linesOf = (faults: readonly Line[]) => faults.map(({ index }) => ({ index }));
+  return [...candidates(Tier.path, [...firsts, ...linesOf(main)]), ...candidates(tierOfSpare, linesOf(spare))];
+}
+
+/** The holds on the paths, and the times at which the target comes online without its cursor. */
+export function holdsOf(scope: Scope): readonly Candidate[] {
+  const { graph, target, nodes, path, focusIndex } = scope;
+  const all = linesWhere(scope, ({ what }) => what === 'hold');
+  const sinceUs = graph.timeOf(path?.sentIndex ?? focusIndex);
+  const isNear = ({ index }: Line) => nodes.includes(graph.at(index).node) && endOfHoldUs(graph, index) >= sinceUs;
+  const holds = all.length <= 2 ? all : aroundFocus(scope, all.filter(isNear));
+  const freshJoins = linesWhere(scope, (entry) => {
+    const operation = operationOf(entry);
+    return entry.node === target && operation?.kind === 'connect' && operation.isFresh === true;
+  });
+  return candidates(Tier.decisive, [...holds, ...aroundFocus(scope, freshJoins)]);
+}
