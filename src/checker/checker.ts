@@ -161,6 +161,7 @@ export class Checker implements Events {
   findings(isFinished: boolean): RunFindings {
     const {
       violations: ofMessages,
+      sightings,
       counts,
       persistence,
       ...others
@@ -181,6 +182,7 @@ export class Checker implements Events {
     return {
       ...others,
       violations,
+      sightings: () => sightings().map((violation) => this.#withTimestamp(violation)),
       counts: { ...counts, violated },
       persistence: isTested ? 'tested' : persistence,
       uncheckedDurability: this.storedFirst?.uncheckedCount ?? 0,

@@ -322,9 +322,9 @@ export class NoFailureError extends InputError {}
 /** The scenario and the seed that a name such as `my.yaml:55` stands for. @throws InputError */
 export function prepareSeed(
   given: string,
-  { protocol, set }: FileChoice,
+  { protocol, set, mutant: ofOption }: FileChoice & { readonly mutant?: string | undefined },
 ): { readonly prepared: PreparedScenario; readonly seed: string } {
-  const { file = given, mutant, seed } = parseScenarioAndSeed(given) ?? {};
+  const { file = given, mutant = ofOption, seed } = parseScenarioAndSeed(given) ?? {};
   // A pattern such as `failures/*` may have put a stranger's file on the command line.
   new UntrustedCode(given, untrustedFoldersOf(join(defaultFolder, '*'))).checkFile(file);
   const request = { ...(mutant !== undefined && { mutant }), ...(protocol !== undefined && { protocol }) };

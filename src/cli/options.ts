@@ -137,7 +137,7 @@ export const protocolOption = {
   help: 'use this protocol instead of the one that the file names',
 } as const;
 
-const mutantOption = {
+export const mutantOption = {
   short: 'm',
   value: 'name',
   help: 'use a variant of the protocol with a known bug (tutti list protocols -v)',

@@ -89,6 +89,8 @@ export interface ExecutionOptions {
    * `IdTranslation`, but also gets the virtual time.
    */
   readonly translateAt?: ((id: string, series: string, nowUs: number) => string) | undefined;
+  /** Fills `FinishedRun.sightings`. */
+  readonly listsSightings?: boolean;
   /** Called before the first event. */
   readonly onStart?: ((run: LiveRun) => void) | undefined;
   /** Gets each event of the message checker. */

@@ -411,6 +411,8 @@ export interface FaultBand {
   readonly startUs: number;
   /** Null if they never end. */
   readonly endUs: number | null;
+  /** Set if their times differ. The band then reaches from the first start to the last end. */
+  readonly isMerged?: true;
 }
 
 export interface LatencySeries {

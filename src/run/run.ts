@@ -5,7 +5,7 @@ import { masked } from '../base/secrets.ts';
 import type { Persistence } from '../checker/index.ts';
 import { groupOf, hasServersBesidePeers, neverFails } from '../contract/groups.ts';
 import { nameOfReceiver } from '../contract/guarantees.ts';
-import { changeKinds } from '../contract/index.ts';
+import { changeKinds, type Violation } from '../contract/index.ts';
 import { type Finding, judgeRun, type ReachedLimit } from '../judge/index.ts';
 import { classOfFault } from '../scenario/fault-catalogue.ts';
 import { clientNumber, formatDuration } from '../scenario/index.ts';
@@ -46,6 +46,8 @@ export interface FinishedRun {
   readonly details: RunDetails;
   /** The program exits that do not fail the run. */
   readonly allowedExits: readonly Finding[];
+  /** A finding names one client and one message. With `listsSightings`, this has a violation for each such pair. */
+  readonly sightings?: readonly Violation[];
 }
 
 /** @throws SetupError like `run`, except that a misuse of tutti's API throws only if `rejectsMisuse` is set. */
@@ -61,7 +63,9 @@ export function runWithDetails(
   // Only a failure file needs the attack, which costs 4% of a short run.
   const attack = result.findings.length + allowedExits.length > 0 ? recordedAttackOf(execution) : undefined;
   const details = { ...detailsOf(execution, executionOptions), attack };
-  return { result: maskedResult(secrets, result), details, allowedExits: masked(secrets, allowedExits) };
+  const finished = { result: maskedResult(secrets, result), details, allowedExits: masked(secrets, allowedExits) };
+  if (!executionOptions.listsSightings) return finished;
+  return { sightings: masked(secrets, execution.checker.findings(execution.isFinished).sightings()), ...finished };
 }
 
 /** Executes a run without computing findings or a verdict. This saves the checker's pass over the history. */
@@ -260,9 +264,11 @@ function rejectBrokenClient(result: RunResult, execution: Execution, { isFirstSt
   if (hasLoggedIn || isFirstStart !== false) throw new ProgramSetupError(mistake, execution);
 }
 
-function latencyAndLoadOf({ latencies, loads, checker, simulator: { nowUs: endUs } }: Execution) {
+function latencyAndLoadOf({ latencies, loads, linkOutages, checker, simulator }: Execution) {
+  const endUs = simulator.nowUs;
   const { busiestNode, series: load } = loads.measure(endUs);
-  const faults = faultBandsOf(checker.messages.faults.periods(), endUs);
+  const ofLinks = linkOutages.periods((id) => simulator.node(id).name);
+  const faults = faultBandsOf([...checker.messages.faults.periods(), ...ofLinks], endUs);
   return {
     latencyUs: latencies.percentiles(),
     deliveriesByDeadline: latencies.byDeadline,

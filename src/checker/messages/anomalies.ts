@@ -57,6 +57,7 @@ const repeatedKinds: ReadonlySet<FindingKind> = new Set([
   'still-pending',
 ]);
 const maxPerMessage = 8;
+const maxSightings = 10_000;
 
 export class Anomalies {
   /** Whether counting stopped early, so that the counts are only lower bounds. */
@@ -65,11 +66,14 @@ export class Anomalies {
   readonly failedChecks = new Set<Anomaly['check']>();
   /** The anomalies by kind and message, in event order. */
   readonly #violated = new Map<FindingKind, Map<MessageId, readonly Anomaly[]>>();
+  /** The first anomalies that were added, including those that `#violated` has no room for. */
+  #sightings: Anomaly[] = [];
   readonly #exempted = new Map<FindingKind, Map<ExemptionReason, Set<MessageId>>>();
 
   /** Starts as a copy of `earlier`. */
   constructor(earlier?: Anomalies) {
     if (earlier === undefined) return;
+    this.#sightings = [...earlier.#sightings];
     for (const check of earlier.failedChecks) this.failedChecks.add(check);
     for (const [kind, anomalies] of earlier.#violated) this.#violated.set(kind, new Map(anomalies));
     for (const [kind, byReason] of earlier.#exempted) this.#exempted.set(kind, structuredClone(byReason));
@@ -82,6 +86,7 @@ export class Anomalies {
   /** Adds an anomaly. Only the earliest ones are kept for each message and violated guarantee. */
   add(anomaly: Anomaly): void {
     this.failedChecks.add(anomaly.check);
+    if (this.#sightings.length < maxSightings) this.#sightings.push(anomaly);
     const { kind } = messageChecks[anomaly.check];
     const byMessage = getOrCreate(this.#violated, kind, () => new Map<MessageId, readonly Anomaly[]>());
     const known = byMessage.get(anomaly.message.id) ?? [];
@@ -95,6 +100,7 @@ export class Anomalies {
   /** Removes all violations of a kind, so that its checks can run again. */
   withdraw(kind: FindingKind): void {
     this.#violated.delete(kind);
+    this.#sightings = this.#sightings.filter(({ check }) => messageChecks[check].kind !== kind);
     for (const check of this.failedChecks) if (messageChecks[check].kind === kind) this.failedChecks.delete(check);
   }
 
@@ -152,6 +158,11 @@ export class Anomalies {
       const isCertain = kind === 'lost' || kind === 'lost-update' || nodes[0] === violation.nodes[0];
       return { ...violation, causedBy: { key, isCertain } };
     });
+  }
+
+  /** Like `violations`, but with every client that has seen an anomaly, and without causes. */
+  sightings(timeOf: (seq: number | undefined) => number): readonly Violation[] {
+    return this.#sightings.toSorted(byEvent).map((anomaly) => ({ ...detailsOf(anomaly), atUs: timeOf(anomaly.seq) }));
   }
 
   /**

@@ -46,9 +46,9 @@ export interface FaultPeriod {
 
 /**
  * Random faults of single packets are too many to draw, and the wait for a failure detector is part of its crash. A
- * user's leave excuses a delay, but tutti has injected nothing.
+ * user's leave excuses a delay, but tutti has injected nothing. `LinkOutages` records the outages of links.
  */
-const undrawnFaults = new Set(['drop', 'duplicate', 'retransmission', 'undetected-crash', 'leave']);
+const undrawnFaults = new Set(['drop', 'duplicate', 'retransmission', 'undetected-crash', 'leave', 'link-outage']);
 
 type Span = Pick<Interval, 'startUs' | 'endUs'>;
 

@@ -58,6 +58,8 @@ export interface MessageFindings {
    * description.
    */
   violations(): readonly Violation[];
+  /** `violations` keeps only a few clients for each message. This list has all, up to 10,000 in the history. */
+  sightings(): readonly Violation[];
   /** The messages that an item of `counts.exempted` counts. */
   exemptedIdsOf(exempted: ExemptedCount): ReadonlySet<MessageId>;
   /**

@@ -272,6 +272,7 @@ export class MessageChecker {
     const timeOf = (seq: number | undefined) => (seq === undefined ? this.#nowUs : (this.#options.timeOf(seq) ?? 0));
     return {
       violations: () => anomalies.violations(timeOf),
+      sightings: () => anomalies.sightings(timeOf),
       exemptedIdsOf: ({ kind, reason }) => anomalies.exemptedIdsOf(kind, reason),
       failedChecks: [...anomalies.failedChecks].sort(),
       counts: {

@@ -8,6 +8,7 @@ import { baseRunOf, requireProtocol } from '../../report/play/base-run.ts';
 import { playPageOf } from '../../report/play/page.ts';
 import type { Setup } from '../../report/play/scene.ts';
 import { prepareStarter, shippedSetups, starterSetupOf } from '../../report/play/starters.ts';
+import { withAdviceOnSize } from '../../report/play/too-large.ts';
 import { InputError } from '../../scenario/errors.ts';
 import { registry } from '../../search/load/built-in-protocols.ts';
 import { caseOfSeed } from '../../search/load/generated.ts';
@@ -16,7 +17,7 @@ import { isProtocolFile, type PreparedScenario } from '../../search/load/prepare
 import { compileProtocol } from '../../search/load/protocol-modules.ts';
 import { parseScenarioAndSeed, prepareSeed, scenarioRunSyntax } from '../inputs.ts';
 import { openRun } from '../open-run.ts';
-import { defineCommand, type OptionValues, protocolOption, setOption } from '../options.ts';
+import { defineCommand, mutantOption, type OptionValues, protocolOption, setOption } from '../options.ts';
 import { inputFilesOf, requireDistinctFiles } from '../pictures.ts';
 import type { Terminal } from '../terminal.ts';
 
@@ -25,6 +26,7 @@ const defaultPage = 'play.html';
 const playOptions = {
   html: { value: 'file', help: `the web page to write (default: ${defaultPage})` },
   protocol: protocolOption,
+  mutant: mutantOption,
   set: setOption,
 } as const;
 
@@ -49,11 +51,13 @@ function writePage(file: string | undefined, request: PlayRequest, terminal: Ter
   if (!/\.html?$/.test(out))
     throw InputError.of('--html', `${out} is not an HTML file`, 'give a name that ends in .html');
   const given = file ?? request.protocol;
-  const opened = given === undefined ? undefined : openSetup(given, request);
-  requireDistinctFiles([['html', out]], opened ? inputFilesOf(opened.prepared) : []);
-  const { protocolSpecifier = '' } = opened?.prepared ?? {};
+  const { prepared, setups } = withAdviceOnSize((set) =>
+    open(given, { ...request, set: [...(request.set ?? []), ...set] }),
+  );
+  requireDistinctFiles([['html', out]], prepared ? inputFilesOf(prepared) : []);
+  const { protocolSpecifier = '' } = prepared ?? {};
   const modules = isProtocolFile(protocolSpecifier) ? compileProtocol(protocolSpecifier) : [];
-  writeAtomically(out, [playPageOf(opened ? [opened.setup] : shippedSetups(request.set), modules)]);
+  writeAtomically(out, [playPageOf(setups, modules)]);
   const code = modules.length > 0 ? `${protocolSpecifier} and of its imports` : "tutti's protocols";
   terminal.print(`wrote ${out}; open ${pathToFileURL(resolve(out)).href}`);
   terminal.print(
@@ -62,16 +66,32 @@ function writePage(file: string | undefined, request: PlayRequest, terminal: Ter
   return ExitCode.ok;
 }
 
-function openSetup(given: string, request: PlayRequest): { prepared: PreparedScenario; setup: Setup } {
-  if (registry.has(given) || isProtocolModule(given)) {
-    const prepared = prepareStarter(request.protocol ?? given, request.set);
-    return { prepared, setup: withInputErrors(prepared, () => starterSetupOf(prepared)) };
+interface Opened {
+  /** Undefined for the protocols that come with tutti. */
+  readonly prepared?: PreparedScenario;
+  readonly setups: readonly Setup[];
+}
+
+function open(given: string | undefined, request: PlayRequest): Opened {
+  if (given === undefined) {
+    rejectMutant(request, 'a mutant belongs to one protocol', 'name a scenario or a protocol');
+    return { setups: shippedSetups(request.set) };
   }
-  const { prepared, options, withErrors } =
-    parseScenarioAndSeed(given) === undefined ? openRun(given, request) : openSeed(given, request);
+  if (registry.has(given) || isProtocolModule(given)) {
+    const prepared = prepareStarter(request.protocol ?? given, request.set, request.mutant);
+    return { prepared, setups: [withInputErrors(prepared, () => starterSetupOf(prepared))] };
+  }
+  const ofScenario = parseScenarioAndSeed(given);
+  if (ofScenario === undefined || ofScenario.mutant !== undefined)
+    rejectMutant(request, `${given} already decides the mutant`, 'leave the option out');
+  const { prepared, options, withErrors } = ofScenario ? openSeed(given, request) : openRun(given, request);
   requireProtocol(prepared);
   const { name, summary } = prepared.scenario;
-  return { prepared, setup: { name, summary, runs: [withErrors(() => baseRunOf(prepared, options.case))] } };
+  return { prepared, setups: [{ name, summary, runs: [withErrors(() => baseRunOf(prepared, options.case))] }] };
+}
+
+function rejectMutant({ mutant }: PlayRequest, problem: string, remedy: string): void {
+  if (mutant !== undefined) throw InputError.of('--mutant', problem, remedy);
 }
 
 /**

@@ -205,7 +205,9 @@ function nameOfBand({ name, nodes, nodeCount, endUs }: FaultBand): string {
 }
 
 function bandText(band: FaultBand): string {
-  const { startUs, endUs } = band;
+  const { startUs, endUs, isMerged } = band;
+  if (isMerged && endUs !== null)
+    return `Between ${shortDuration(startUs)} and ${shortDuration(endUs)}: ${nameOfBand(band)}`;
   const length = endUs === null || endUs === startUs ? '' : `, for ${shortDuration(endUs - startUs)}`;
   return `At ${shortDuration(startUs)}: ${nameOfBand(band)}${length}`;
 }

@@ -111,13 +111,16 @@ export class Narrator {
 
   /** Says that a transfer was read late, partly or not at all. Returns undefined if the receiver read it promptly. */
   #fateOf(transfer: Transfer): string | undefined {
+    if (isLost(this.#graph, transfer)) return 'lost';
     if (this.#isInFlight(transfer)) return 'not read yet';
     if (transfer.readIndex === undefined) return transfer.reads.length === 0 ? 'not read' : 'read only in part';
     const delayUs = this.#delayUsOf(transfer);
     return delayUs > promptUs ? `read ${shortDuration(delayUs)} later` : undefined;
   }
 
-  #isInFlight({ index, readIndex }: Transfer): boolean {
+  #isInFlight(transfer: Transfer): boolean {
+    if (isLost(this.#graph, transfer)) return false;
+    const { index, readIndex } = transfer;
     const { entries } = this.#graph;
     const endUs = itemAt(entries, entries.length - 1).atUs;
     return readIndex === undefined && itemAt(entries, index).atUs + promptUs >= endUs;
@@ -127,6 +130,11 @@ export class Narrator {
     const { entries } = this.#graph;
     return itemAt(entries, readIndex).atUs - itemAt(entries, index).atUs;
   }
+}
+
+/** Whether a fault has taken the packet, and no copy of it has arrived. */
+function isLost(graph: HopGraph, { reads, faults }: Transfer): boolean {
+  return reads.length === 0 && faults.some((index) => graph.at(index).what === 'lost');
 }
 
 function kindOf(entry: TraceEntry): Row['kind'] {

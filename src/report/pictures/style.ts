@@ -238,9 +238,9 @@ const chatStyle = `
 .chat h4 { display: flex; flex-wrap: wrap; justify-content: space-between; gap: 0 6px; margin: 0; font-size: 12px; }
 .seen h4 { font-size: 13px; }
 .chat ol { margin: 0 0 auto; padding: 0; }
-.chat li { display: flex; flex-wrap: wrap; align-items: baseline; gap: 0 4px; margin-top: 3px; padding: 0 6px; border: 1px solid transparent; border-radius: 7px; background: ${messageTint}; font-size: 13px; }
-.chat li span { flex: 1 1 0; min-width: 0; overflow: hidden; text-overflow: ellipsis; white-space: nowrap; }
-.chat li small { color: inherit; font-size: 10px; }
+.chat li { display: flex; flex-wrap: wrap; align-items: baseline; gap: 0 4px; margin-top: 3px; padding: 1px 6px; border: 1px solid transparent; border-radius: 7px; background: ${messageTint}; font-size: 13px; line-height: 1.3; }
+.chat li span { flex: 1 1 auto; min-width: 0; white-space: pre-wrap; }
+.chat li small { margin-left: auto; color: inherit; font-size: 10px; }
 .seen li small { font-size: 12px; }
 .chat li p { flex: 0 0 100%; font-size: 11px; }
 .chat .of-finding { border: 2px solid ${messageColor}; padding-inline: 5px; }

@@ -1,9 +1,9 @@
 /** The user's actions as data. They are read from a URL that may be untrusted, so the schema bounds each value. */
 import { z } from 'zod';
 import { decisionSchema } from '../../scenario/decision-schema.ts';
+import { maxTextLength } from '../pictures/chats/chat.ts';
 
 export const maxActions = 200;
-export const maxTextLength = 200;
 
 const name = z.string().max(1_000);
 const timeUs = z.int().nonnegative();

@@ -19,8 +19,8 @@ import { sourceOf } from '../../search/failures/failure.ts';
 import { withDownloadPaths } from '../../search/failures/file-paths.ts';
 import type { PreparedScenario } from '../../search/load/prepare.ts';
 import { isOfFault } from '../../simulator/random/index.ts';
-import { formatCount } from '../format.ts';
 import { type BaseRun, drawingLimits, savedFolder } from './scene.ts';
+import { TooLargeError } from './too-large.ts';
 
 /** @throws InputError if the scenario runs programs rather than a protocol, or two versions of one. */
 export function requireProtocol({ file, scenario, errorAt }: PreparedScenario): void {
@@ -31,21 +31,14 @@ export function requireProtocol({ file, scenario, errorAt }: PreparedScenario): 
   throw InputError.of(file, 'this scenario runs programs, but only a protocol can run in a browser', remedy);
 }
 
-/** @throws InputError if the run exceeds the limits. @throws SetupError as `run` does. */
+/** @throws TooLargeError if the run exceeds the limits. @throws SetupError as `run` does. */
 export function baseRunOf(system: PreparedScenario, given: Case, limits = drawingLimits): BaseRun {
-  const { file, scenario, mutant } = system;
-  const requireAtMost = (what: keyof typeof limits, count: number, smaller: string) => {
-    if (count <= limits[what]) return;
-    const problem = `this run is too large to draw: it has more than ${formatCount(limits[what])} ${what}`;
-    throw InputError.of(
-      file,
-      problem,
-      `shrink the failure first, or make the scenario smaller, for example with --set ${smaller}`,
-    );
+  const { scenario, mutant } = system;
+  const requireAtMost = (what: keyof typeof limits, count: number) => {
+    if (count > limits[what]) throw new TooLargeError(system, what, limits[what]);
   };
-  requireAtMost('nodes', nodeNamesOf({ system, case: given }).length, 'topology.clients=5');
-  const onProgress: RunOptions['onProgress'] = ({ events }) =>
-    requireAtMost('events', events, 'workload.broadcasts=20');
+  requireAtMost('nodes', nodeNamesOf({ system, case: given }).length);
+  const onProgress: RunOptions['onProgress'] = ({ events }) => requireAtMost('events', events);
   const details = runUnjudged({ system, case: given, onProgress }, { recordDecisions: true });
   const source = withDownloadPaths(sourceOf(system, toolVersion), savedFolder);
   const printedCase = printCase(listedCaseOf(given, details));

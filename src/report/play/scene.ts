@@ -1,5 +1,5 @@
 /** The plain data that the command, the page and its workers exchange. Nodes are identified by name, not by id. */
-import type { Model, Role } from '../../contract/index.ts';
+import type { Model, Role, Violation } from '../../contract/index.ts';
 import type { Finding } from '../../judge/index.ts';
 import type { Scenario } from '../../scenario/index.ts';
 import type { SavedRun } from '../../search/failures/failure.ts';
@@ -113,6 +113,10 @@ export interface Picture {
   readonly guarantees: readonly Tile[];
   readonly chart: ChartData;
   readonly findings: readonly Finding[];
+  /** A violation for each client and message that has a problem. A finding names only the first such pair. */
+  readonly sightings: readonly Violation[];
+  /** For each edit of the request, whether it has taken effect. A later action at an earlier time may prevent that. */
+  readonly hasEditHappened: readonly boolean[];
   readonly warnings: readonly string[];
 }
 
@@ -139,8 +143,12 @@ export interface Flight extends Instant {
   readonly endUs: number;
   /** `dropped`: the network lost the packet when it was sent. `endUs` then only says how long the page shows it. */
   readonly fate: 'sent' | 'duplicated' | 'dropped';
+  /** Whether the receiver never gets the packet: it is dropped, or lost at `endUs`, as when the receiver is down. */
+  readonly isLost: boolean;
   readonly messageIds: readonly string[];
   readonly isHeartbeat: boolean;
+  /** Whether the packet only answers a read of the history. The reader's window does not show its messages. */
+  readonly answersRead: boolean;
 }
 
 export interface Outage extends Instant {

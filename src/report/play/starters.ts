@@ -15,12 +15,19 @@ import type { Setup } from './scene.ts';
 const healAtUs = 4_500_000;
 
 /** @throws InputError */
-export function prepareStarter(protocolSpecifier: string, set: readonly string[] = []): PreparedScenario {
+export function prepareStarter(
+  protocolSpecifier: string,
+  set: readonly string[] = [],
+  mutant?: string,
+): PreparedScenario {
   const file = defined(shippedScenarios().get('conversation'), 'the scenario of tutti play');
   // The probe messages at the end of a run are sent simultaneously, so gossip would violate total order without any
   // fault. Claim only per-sender order, so that the run passes until the user injects a fault.
   const claims = protocolSpecifier === 'newsfeed' ? ['guarantees.order=per-sender'] : [];
-  const prepared = prepare({ file, text: readText(file), set: [...claims, ...set] }, chooseProtocol(protocolSpecifier));
+  const prepared = prepare(
+    { file, text: readText(file), set: [...claims, ...set], mutant },
+    chooseProtocol(protocolSpecifier),
+  );
   if ('errors' in prepared) throw new InputError(prepared.errors);
   return prepared;
 }

@@ -44,6 +44,7 @@ button[aria-pressed=true] { box-shadow: 0 0 0 2px var(--packet); color: var(--in
 .panel { margin-bottom: 10px; padding: 8px 12px; border: 1px solid var(--rule); border-radius: 10px; background: var(--paper); }
 .panel header p { flex: 1; container-type: inline-size; color: var(--faint); font-size: 12px; line-height: 16px; max-height: 32px; overflow: hidden; }
 .panel header { height: 32px; }
+.panel h2 { min-width: 0; overflow: hidden; text-overflow: ellipsis; }
 .panel .guarantees { grid-template-columns: repeat(auto-fit, minmax(100px, 1fr)); }
 .panel .guarantees li { padding: 4px 6px; font-size: 11px; }
 .panel .guarantees b { font-size: clamp(11px, 0.9vw, 14px); }
@@ -57,7 +58,9 @@ button[aria-pressed=true] { box-shadow: 0 0 0 2px var(--packet); color: var(--in
 .network polyline { fill: none; stroke: ${messageColor}; stroke-width: 1.5; }
 .network .selected { stroke-width: 3.5; }
 .network .cut { stroke: var(--fault); stroke-dasharray: 3 4; }
-.node, .packet, .link-fault { position: absolute; translate: -50% -50%; }
+.network .lost { stroke: var(--violation); stroke-width: 2; stroke-dasharray: 3 4; }
+.lost-hop { padding: 0 4px; border-radius: 8px; background: var(--paper); color: var(--violation); font-size: 11px; font-weight: bold; white-space: nowrap; }
+.node, .packet, .link-fault, .lost-hop { position: absolute; translate: -50% -50%; }
 .link-fault { width: 20px; height: 20px; padding: 0; border-color: var(--fault); border-radius: 50%; color: var(--fault); font-size: 11px; line-height: 1; }
 .node { z-index: 1; height: ${nodeHeight}px; padding: 0; border: 2px solid var(--faint); border-radius: 8px; font-size: 13px; line-height: 14px; }
 .node > * { display: block; overflow: hidden; text-overflow: ellipsis; }
@@ -91,8 +94,25 @@ button[aria-pressed=true] { box-shadow: 0 0 0 2px var(--packet); color: var(--in
 .history label { display: block; color: var(--fault); }
 .history ol { margin: 4px; padding: 0; list-style: none; }
 @media (max-width: 1200px) { .panel header p { visibility: hidden; } }
+@media (min-width: 900px), (min-height: 560px) { .toolbar { position: sticky; top: 0; z-index: 2; } }
+@media (max-width: 899px) { html { scroll-padding-top: 250px; } }
+@media (max-width: 599px) {
+  main { padding-inline: 8px; }
+  .toolbar { padding-block: 4px; font-size: 13px; }
+  .toolbar :is(button, select, input):not(.lane *) { padding: 4px 5px; }
+  .transport, .actions, form { gap: 4px; }
+  .transport > :not(.time-bar) { margin-top: 0; }
+  .primary { width: 54px; }
+  .transport select { width: 52px; }
+  .now { flex: 1; width: auto; font-size: 14px; }
+  .chat > div { height: 140px; }
+  .panel .chats { max-height: 380px; }
+  .time-bar { min-height: 0; margin-top: 0; }
+  .actions p { flex-basis: 100%; padding-left: 0; }
+  .actions form { flex: 1; }
+  .actions input { flex: 1; width: 0; }
+}
 @media (min-width: 900px) {
-  .toolbar { position: sticky; top: 0; z-index: 2; }
   .player, .details { grid-template-columns: repeat(2, minmax(0, 1fr)); }
   .pair .details { grid-column: 1 / -1; grid-template-columns: minmax(0, 1fr) repeat(2, minmax(0, 2fr)); }
   .pair .event { height: 360px; }

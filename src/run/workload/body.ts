@@ -91,6 +91,20 @@ export function bodyCycleOf(alphabet: Alphabet): number {
   return openings[alphabet].length;
 }
 
+const allWords = new Set(
+  [...vocabularies.ascii, ...vocabularies.multiline, ...openings.punctuation.flat(), ...openings.multiline.flat()].map(
+    ({ text }) => text.slice(0, -1),
+  ),
+);
+const maxWordBytes = Math.max(...Array.from(allWords, (word) => encoder.encode(word).length));
+
+/** Whether the text is a generated body of several words, or the start of one. Its last word may be incomplete. */
+export function isGeneratedBody(text: string): boolean {
+  const words = text.split(' ');
+  const last = words.pop() ?? '';
+  return words.length > 1 && last.length <= maxWordBytes && words.every((word) => allWords.has(word));
+}
+
 /** The size of most message bodies in the test plan. */
 export const usualBodyBytes = 40;
 

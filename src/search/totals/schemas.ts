@@ -88,6 +88,7 @@ const faultBandSchema = z.object({
   nodeCount: countSchema,
   startUs: countSchema,
   endUs: countSchema.nullable().describe('null if the faults never end'),
+  isMerged: z.literal(true).exactOptional().describe('set if the times of the faults differ'),
 });
 
 export const seriesSchema = z.object({

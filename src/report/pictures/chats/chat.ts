@@ -1,8 +1,12 @@
 /**
- * Turns the reports of one client into the bubbles of its chat window, and marks the message of a finding. The checker
+ * Turns the reports of one client into the bubbles of its chat window, and marks the messages of findings. The checker
  * decides which client has a problem, and this file only finds the bubble. It also runs in the browser.
  */
 import type { FindingKind, Violation } from '../../../contract/index.ts';
+import { formatCount } from '../../format.ts';
+
+/** The longest text of a bubble, in UTF-16 code units. `play` accepts no longer text, so it shows each as typed. */
+export const maxTextLength = 200;
 
 export interface ChatMessage {
   readonly id: string;
@@ -64,15 +68,34 @@ export interface ChatFinding extends Pick<Violation, 'event'> {
   isEarlier(id: string): boolean;
 }
 
-export function chatOf(client: string, events: readonly ChatEvent[], finding?: ChatFinding): Chat {
-  const read = finding && readOf(events, finding);
-  const seen = read ?? listOf(events, finding?.event) ?? streamOf(events);
-  const chat = { client, isRead: read !== undefined, bubbles: seen };
-  if (finding === undefined) return chat;
-  const ids = [finding.message.id, rivalOf(finding)];
-  const bubbles = seen.map((each) => (ids.includes(each.id) ? { ...each, facts: factsOf(each, events) } : each));
-  const marked = finding.isAffected ? withMark(bubbles, finding) : withReplacement(bubbles, finding);
-  return { ...chat, bubbles, ...marked };
+/** The first finding selects the view. A further one is marked only if it is about that same view. */
+export function chatOf(client: string, events: readonly ChatEvent[], ...findings: readonly ChatFinding[]): Chat {
+  const [first] = findings;
+  const read = first && readOf(events, first);
+  const shown = findings.filter((each) => (read ? each.event === first?.event : readOf(events, each) === undefined));
+  const ids = new Set(shown.flatMap((each) => [each.message.id, rivalOf(each)]));
+  const seen = read ?? listOf(events, first?.event) ?? streamOf(events);
+  let bubbles: readonly Bubble[] = seen.map((each) =>
+    ids.has(each.id) ? { ...each, facts: factsOf(each, events) } : each,
+  );
+  let problem: string | undefined;
+  for (const finding of shown) {
+    if (bubbles.some(({ kind, id }) => kind === 'missing' && id === finding.message.id)) continue;
+    const marked = finding.isAffected ? withMark(bubbles, finding) : withReplacement(bubbles, finding);
+    bubbles = marked?.bubbles ?? bubbles;
+    problem ??= marked?.problem;
+  }
+  const problems = [lacksText(bubbles), problem].filter((each) => each !== undefined);
+  return { client, isRead: read !== undefined, bubbles, problem: problems.join('; ') || undefined };
+}
+
+const maxNamedMessages = 2;
+
+function lacksText(bubbles: readonly Bubble[]): string | undefined {
+  const ids = bubbles.flatMap(({ kind, id }) => (kind === 'missing' ? id : []));
+  if (ids.length === 0) return undefined;
+  const others = ids.length > maxNamedMessages ? ` and ${formatCount(ids.length - maxNamedMessages)} more` : '';
+  return `lacks ${ids.slice(0, maxNamedMessages).join(', ')}${others}`;
 }
 
 /** The second message of a wrong order, or of a disputed position. That of a loss has only revealed the gap. */
@@ -198,7 +221,7 @@ function withMissing(all: readonly Bubble[], finding: ChatFinding, firstPlace: n
   const next = bubbles.findIndex(({ kind, event }, place) => place >= start && (kind !== 'note' || event > sentEvent));
   const facts = own === undefined ? [] : ['own message', ...(own.facts ?? [])];
   const missing: Bubble = { ...message, kind: 'missing', event: sentEvent, facts, mark: 'missing' };
-  return { problem: `lacks ${message.id}`, bubbles: bubbles.toSpliced(next < 0 ? bubbles.length : next, 0, missing) };
+  return { bubbles: bubbles.toSpliced(next < 0 ? bubbles.length : next, 0, missing) };
 }
 
 /** A finding about replicas names no client. But a client may have got the second message of a disputed position. */

@@ -1,11 +1,13 @@
 /** The chat windows of a simulated run. */
+import { shorten } from '../../../base/cut.ts';
 import type { Message, NodeId } from '../../../contract/index.ts';
 import { HopGraph } from '../../../explain/graph/hop-graph.ts';
 import { subjectOf } from '../../../explain/subject.ts';
 import type { Finding } from '../../../judge/index.ts';
 import type { Trace } from '../../../run/index.ts';
+import { isGeneratedBody } from '../../../run/workload/body.ts';
 import { broadcastOf, eventKinds, isObservation, operationOf, type TraceEntry } from '../../../simulator/index.ts';
-import type { ChatEvent, ChatMessage } from './chat.ts';
+import { type ChatEvent, type ChatMessage, maxTextLength } from './chat.ts';
 import { type FindingChats, findingChatsOf, type RecordedHistory } from './finding-chats.ts';
 
 /** `events` is the length of the whole run. */
@@ -85,12 +87,14 @@ function noteOf(entry: TraceEntry): { readonly text: string; readonly startsOver
   }
 }
 
-const maxShownBytes = 200;
+/** Nobody reads a generated text, and in full it would push all other bubbles out of a window. */
+const maxGeneratedLength = 12;
 const decoder = new TextDecoder();
 
-/** The content of a message begins with its id, unless it is altered. */
+/** The content of a message begins with its id and a space, unless it is altered. */
 function messageOf({ id, bytes }: Message): ChatMessage {
-  const content = decoder.decode(bytes.subarray(0, maxShownBytes));
-  const text = content.startsWith(id) ? content.slice(id.length).trimStart() : content;
-  return { id, text: bytes.length > maxShownBytes ? `${text}…` : text };
+  // A code unit takes at most three bytes, so `shorten` removes the character that this may split.
+  const content = decoder.decode(bytes.subarray(0, 4 * (id.length + maxTextLength)));
+  const text = content.startsWith(id) ? content.slice(id.length).replace(/^ /, '') : content;
+  return { id, text: shorten(text, isGeneratedBody(text) ? maxGeneratedLength : maxTextLength) };
 }

@@ -32,7 +32,7 @@ function bubbleMarkup(bubble: Bubble, { showsRooms = false }: WindowOptions): Ma
     facts &&
     markup`<p>${mark !== undefined && markup`<b>✗ ${mark}</b> `}${[details, ...facts].filter(Boolean).join(', ')}</p>`;
   const classes = `is-${kind}${facts === undefined ? '' : ' of-finding'}${mark === undefined ? '' : ' marked'}`;
-  return markup`<li class="${classes}" style="--hue:${hueOf(id)}" title="${text}"><span>${text || id}</span> <small>${label}</small>${footer}</li>`;
+  return markup`<li class="${classes}" style="--hue:${hueOf(id)}"><span>${text || id}</span> <small>${label}</small>${footer}</li>`;
 }
 
 /** Derives a colour from the message id, so a message looks the same everywhere. Red is reserved for violations. */

@@ -1,8 +1,8 @@
 /** The buttons for the selected nodes or packet, and the form that sends a message. */
 import type { ComponentChildren } from 'preact';
 import { useState } from 'preact/hooks';
+import { maxTextLength } from '../../pictures/chats/chat.ts';
 import { formatTime } from '../../pictures/diagram-data.ts';
-import { maxTextLength } from '../actions.ts';
 import { type Frame, hasOutage, type Selection } from './frame.ts';
 import {
   describeFlight,
@@ -86,6 +86,10 @@ function SendForm({ frame, ...bar }: BarProps & { readonly frame: Frame }) {
   );
   const sender = senders[chosen];
   if (sender === undefined) return null;
+  const send = (offer: Offer) => {
+    setText('');
+    bar.onAct(offer);
+  };
   return (
     <form onSubmit={(event) => event.preventDefault()}>
       <select aria-label="Sender" onChange={({ currentTarget }) => choose(currentTarget.selectedIndex)}>
@@ -97,10 +101,11 @@ function SendForm({ frame, ...bar }: BarProps & { readonly frame: Frame }) {
         type="text"
         aria-label="Text"
         placeholder="Hello"
+        value={text}
         maxLength={maxTextLength}
         onInput={({ currentTarget }) => setText(currentTarget.value)}
       />
-      <OfferButton offer={sendOffer(bar.frames, sender.name, sender.room, text || 'Hello')} {...bar} />
+      <OfferButton offer={sendOffer(bar.frames, sender.name, sender.room, text || 'Hello')} {...bar} onAct={send} />
     </form>
   );
 }

@@ -1,5 +1,7 @@
 /** The chat window of each client at the cursor. The HTML report draws the same windows. */
 import { useMemo } from 'preact/hooks';
+import { getOrCreate } from '../../../base/maps.ts';
+import type { Violation } from '../../../contract/index.ts';
 import { chatOf } from '../../pictures/chats/chat.ts';
 import { type ChatHistory, chatFindingsOf } from '../../pictures/chats/history.ts';
 import { chatMarkup } from '../../pictures/chats/window.ts';
@@ -13,14 +15,17 @@ const maxBubbles = 50;
 
 export function Chats({ frame }: { readonly frame: Frame }) {
   const { scene, event } = frame;
-  const findings = scene.findings.filter((each) => each.messageId !== undefined && hasHappened(each, frame));
+  const isMarked = (each: Violation) => each.messageId !== undefined && hasHappened(each, frame);
+  const findings = [...scene.findings, ...scene.sightings].filter(isMarked);
   const content = useMemo(() => {
     const clients = scene.nodes.filter(({ role }) => role === 'client');
     const history = historyOf(clients, event);
     const all = findings.map((finding) => chatFindingsOf(history, finding));
     const windows = clients.map(({ id, name, rooms }) => {
-      const finding = (all.find(({ affected }) => affected.includes(id)) ?? all[0])?.findingAt(id);
-      const chat = chatOf(name, history.eventsOf(id), finding);
+      const own = all.filter(({ affected }) => affected.includes(id));
+      // A client without a problem shows the message of the first finding, for comparison.
+      const shown = (own.length > 0 ? own : all.slice(0, 1)).map(({ findingAt }) => findingAt(id));
+      const chat = chatOf(name, history.eventsOf(id), ...shown);
       const options = { isDown: hasOutage(frame, name, 'down'), showsRooms: rooms.length > 1 };
       return chatMarkup({ ...chat, bubbles: chat.bubbles.slice(-maxBubbles) }, options);
     });
@@ -34,10 +39,13 @@ function historyOf(clients: readonly SceneNode[], lastEvent: number): ChatHistor
   const all = [...events].flatMap(([node, own]) => own.map((each) => ({ node, ...each })));
   const sends = all.filter((each) => each.kind === 'sent');
   const byId = new Map(sends.map(({ node, event, message }) => [message.id, { sender: node, event, message }]));
+  const receivers = new Map<string, number[]>();
+  for (const each of all)
+    if (each.kind === 'delivered') getOrCreate(receivers, each.message.id, () => []).push(each.node);
   return {
     isClient: (node) => events.has(node),
     eventsOf: (node) => events.get(node) ?? [],
-    receiversOf: (id) => all.flatMap((each) => (each.kind === 'delivered' && each.message.id === id ? each.node : [])),
+    receiversOf: (id) => receivers.get(id) ?? [],
     sendOf: (id) => byId.get(id),
   };
 }

@@ -45,12 +45,27 @@ export function ActionList({ runs, actions, onAction }: ListProps) {
         ))}
         <ol aria-label="Your actions">
           {actions.map(({ label }, index) => (
-            <li key={index}>{label}</li>
+            <li key={index}>
+              {label} <b class="warn">{remarkOn(index, actions, runs)}</b>
+            </li>
           ))}
         </ol>
       </div>
     </section>
   );
+}
+
+/** Says if an action has had no effect, such as a send from a client that a later action has crashed earlier. */
+function remarkOn(index: number, actions: readonly Action[], runs: readonly RunState[]): string {
+  const affected = runs.flatMap(({ stage, scene }, run) => {
+    const countOf = (some: readonly Action[]) => some.flatMap(({ edits }) => edits[run] ?? []).length;
+    const own = scene?.hasEditHappened.slice(countOf(actions.slice(0, index)), countOf(actions.slice(0, index + 1)));
+    if (stage === 'running' || own === undefined || own.length === 0) return [];
+    return { protocol: scene?.protocol, hasHappened: own.includes(true) };
+  });
+  const missed = affected.filter(({ hasHappened }) => !hasHappened);
+  if (missed.length === 0) return '';
+  return missed.length === affected.length ? 'did not happen' : `did not happen in ${missed[0]?.protocol}`;
 }
 
 export function RunChart({ chart }: { readonly chart: ChartData }) {

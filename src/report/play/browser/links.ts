@@ -10,6 +10,8 @@ export interface Link {
 export interface BusyLink extends Link {
   readonly messageId: string;
   readonly isSelected: boolean;
+  /** Whether the link has lost the message in this direction, and has carried no other packet with it. */
+  readonly isLost: boolean;
   /** 1 while the link carries the message. It then falls to 0, unless the message is selected. */
   readonly strength: number;
 }
@@ -22,19 +24,27 @@ export function keyOf({ from, to }: Link): string {
 /** The links that the selected message has taken so far, and those that carried any message within `fadeUs`. */
 export function busyLinksOf(frame: Frame, { flight: selected }: Selection, fadeUs: number): readonly BusyLink[] {
   const [selectedId] = selected?.messageIds ?? [];
+  // A line for the answer to a read would run into a client whose window lacks the message.
+  const isDrawn = (flight: Flight) => !flight.answersRead || frame.atUs < flight.endUs;
+  const flights = frame.scene.flights.filter((flight) => hasHappened(flight, frame) && isDrawn(flight));
+  const hasFailed = ({ isLost, fate, endUs }: Flight) => isLost && (fate === 'dropped' || endUs <= frame.atUs);
+  const hopOf = ({ from, to }: Link, messageId: string) => `${from} ${to} ${messageId}`;
+  const carriers = flights.filter((flight) => !hasFailed(flight));
+  const carried = new Set(carriers.flatMap(({ packet, messageIds }) => messageIds.map((id) => hopOf(packet, id))));
   const linkOf = (flight: Flight): BusyLink | [] => {
     const { packet, messageIds, endUs } = flight;
     const { from, to } = packet;
     const isSelected = selectedId === undefined ? flight === selected : messageIds.includes(selectedId);
-    if (isSelected) return { from, to, messageId: selectedId ?? '', isSelected, strength: 1 };
-    const [messageId] = messageIds;
-    const strength = Math.min(1, 1 - (frame.atUs - endUs) / fadeUs);
-    return messageId !== undefined && strength > 0 ? { from, to, messageId, isSelected, strength } : [];
+    const messageId = isSelected ? (selectedId ?? '') : messageIds[0];
+    const strength = isSelected ? 1 : Math.min(1, 1 - (frame.atUs - endUs) / fadeUs);
+    if (messageId === undefined || strength <= 0) return [];
+    const isLost = hasFailed(flight) && !carried.has(hopOf(packet, messageId));
+    return { from, to, messageId, isSelected, isLost, strength };
   };
-  const links = frame.scene.flights.filter((flight) => hasHappened(flight, frame)).flatMap(linkOf);
-  return lastOfEachLink(
-    links.sort((one, other) => +one.isSelected - +other.isSelected || one.strength - other.strength),
-  );
+  // Both directions share a line, which shows the loss if either has one.
+  const byPriority = (one: BusyLink, other: BusyLink) =>
+    +one.isSelected - +other.isSelected || one.strength - other.strength || +one.isLost - +other.isLost;
+  return lastOfEachLink(flights.flatMap(linkOf).sort(byPriority));
 }
 
 /** Each pair of nodes that exchanges a packet in the run. */

@@ -67,7 +67,7 @@ function Drawing(props: DrawingProps) {
           <Line
             key={keyOf(link)}
             route={layout.routeOf(link.from, link.to)}
-            class={link.isSelected ? 'selected' : ''}
+            class={`${link.isSelected ? 'selected' : ''} ${link.isLost ? 'lost' : ''}`}
             style={{ ...colorOf(link.messageId), opacity: link.strength }}
           />
         ))}
@@ -91,6 +91,18 @@ function Drawing(props: DrawingProps) {
           ✕
         </button>
       ))}
+      {busy
+        .filter(({ isLost }) => isLost)
+        .map(({ from, to, messageId, strength }) => (
+          <span
+            key={keyOf({ from, to })}
+            class="lost-hop"
+            style={{ ...placeAt(stopAt(layout.routeOf(from, to), 0.5)), opacity: strength }}
+            title={`${messageId || 'the packet'} is lost from ${from} to ${to}`}
+          >
+            ✕ lost
+          </span>
+        ))}
       {frame.flights.map((flight) => (
         <Packet key={keys.get(flight)} flight={flight} {...props} />
       ))}

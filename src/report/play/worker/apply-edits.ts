@@ -4,7 +4,7 @@
  */
 
 import { defined } from '../../../base/assert.ts';
-import { itemAt } from '../../../base/lists.ts';
+import { itemAt, lastOf } from '../../../base/lists.ts';
 import { makeMessage } from '../../../contract/index.ts';
 import { completeAction } from '../../../scenario/faults/action.ts';
 import {
@@ -18,6 +18,7 @@ import {
 } from '../../../scenario/index.ts';
 import { cuts } from '../../../scenario/values/targets.ts';
 import { fraction } from '../../../scenario/values/units.ts';
+import { describeDecision } from '../../../search/failures/shrink/describe-elements.ts';
 import { faultName, idOf, isOfFault, type Override } from '../../../simulator/random/index.ts';
 import { formatTime } from '../../pictures/diagram-data.ts';
 import type { Edit } from '../actions.ts';
@@ -27,19 +28,34 @@ export interface EditedCase {
   readonly case: Case;
   /** Also lists the faults and pins that are switched off, which the case lacks. */
   readonly switches: readonly FaultSwitch[];
+  /** One for each edit. */
+  readonly effects: readonly Effect[];
 }
+
+/** The part of a run that shows whether an edit has happened. */
+export type Effect =
+  | { readonly kind: 'message'; readonly id: string }
+  | { readonly kind: 'fault'; readonly name: string }
+  | ({ readonly kind: 'decision' } & Override)
+  | { readonly kind: 'switch' };
 
 /** `base` has only recorded steps. @throws Error if the edits are invalid for the case. */
 export function applyEdits(base: Case, edits: readonly Edit[]): EditedCase {
   const healUs = healUsOf(base);
   if (edits.some((edit) => 'atUs' in edit && edit.atUs >= healUs))
     throw new Error(`Actions must happen before ${formatTime(healUs)}, when all faults end`);
-  const edited = edits.reduce(withEdit, base);
+  let edited = base;
+  const effects: Effect[] = [];
+  for (const edit of edits) {
+    edited = withEdit(edited, edit);
+    effects.push(effectOf(edit, edited));
+  }
   const off = switchedOffBy(edits);
   const switches = [...edited.faults.filter(isRecordedFault).map(describeFault), ...edited.pins.flatMap(describePin)];
   return {
     case: edits.length === 0 ? base : withoutRequirements(without(edited, off)),
     switches: switches.map((each) => ({ ...each, isOn: !off.has(each.id) })),
+    effects,
   };
 }
 
@@ -60,6 +76,20 @@ function withEdit(given: Case, edit: Edit): Case {
     case 'switch':
       // Switches are applied last, so that a fault that is off keeps its id.
       return given;
+  }
+}
+
+/** `edit` is the latest edit of the case. */
+function effectOf(edit: Edit, { lastMessageNumber, faults }: Case): Effect {
+  switch (edit.kind) {
+    case 'send':
+      return { kind: 'message', id: `${edit.node}-${lastMessageNumber}` };
+    case 'decide':
+      return { ...edit, kind: 'decision' };
+    case 'switch':
+      return { kind: 'switch' };
+    default:
+      return { kind: 'fault', name: nameOfStep(lastOf(faults)) };
   }
 }
 
@@ -144,7 +174,7 @@ function describeFault(step: RecordedFault) {
   return { id: nameOfStep(step), label: `${step.verb} ${target} ${time}` };
 }
 
-function describePin({ decision }: Override) {
-  const id = idOf(decision);
-  return ['packet', 'disk', 'in-flight', 'detection', 'clock'].includes(decision.about) ? { id, label: id } : [];
+function describePin({ decision, value }: Override) {
+  const isFault = ['packet', 'disk', 'in-flight', 'detection', 'clock'].includes(decision.about);
+  return isFault ? { id: idOf(decision), label: describeDecision(decision, value) } : [];
 }

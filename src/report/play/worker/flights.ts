@@ -6,7 +6,7 @@ import { itemAt } from '../../../base/lists.ts';
 import { HopGraph } from '../../../explain/graph/hop-graph.ts';
 import type { Trace } from '../../../run/index.ts';
 import { EventNames } from '../../../run/nemesis/triggers.ts';
-import type { Simulator, TraceEntry } from '../../../simulator/index.ts';
+import { isObservation, type Simulator, type TraceEntry } from '../../../simulator/index.ts';
 import type { PacketId } from '../../../simulator/random/index.ts';
 import type { Flight } from '../scene.ts';
 
@@ -34,18 +34,30 @@ export class FlightRecorder {
     const names = new EventNames(graph.nameOf);
     const delaysUs = this.#sends.flatMap(({ delayUs }) => (delayUs < 0 ? [] : delayUs)).sort((a, b) => a - b);
     const medianUs = delaysUs[delaysUs.length >> 1] ?? 1_000;
+    const eventsOf = (name: 'readReturned' | 'delivered') =>
+      new Set(graph.entries.filter((entry) => isObservation(entry, name)).map(({ event }) => event));
+    const readEvents = eventsOf('readReturned');
+    const deliveryEvents = eventsOf('delivered');
     let sendCount = 0;
     return graph.entries.flatMap((entry, index): readonly Flight[] => {
       if (!isDeparture(entry)) return [];
       names.onEvent(entry);
       const { event, atUs } = entry;
       const { packet, delayUs } = itemAt(this.#sends, sendCount++);
-      const { ids = [], reads = [] } = graph.writtenAt(index) ?? {};
+      const { ids = [], reads = [], faults = [] } = graph.writtenAt(index) ?? {};
       const isHeartbeat = ids.length === 0 && heartbeats.includes(packet.kind);
-      const flight = { event, atUs, packet, sendName: names.latest, messageIds: [...new Set(ids)], isHeartbeat };
-      if (entry.what === 'lost') return [{ ...flight, endUs: atUs + medianUs, fate: 'dropped' }];
-      const endsUs = reads.length === 0 ? [atUs + delayUs] : reads.map((read) => itemAt(graph.entries, read).atUs);
-      return endsUs.map((endUs, copy) => ({ ...flight, endUs, fate: copy === 0 ? 'sent' : 'duplicated' }));
+      const arrivals = reads.map((read) => graph.at(read).event);
+      const answersRead = arrivals.some((arrival) => readEvents.has(arrival) && !deliveryEvents.has(arrival));
+      const messageIds = [...new Set(ids)];
+      const flight = { event, atUs, packet, sendName: names.latest, messageIds, isHeartbeat, answersRead };
+      if (entry.what === 'lost') return [{ ...flight, endUs: atUs + medianUs, fate: 'dropped', isLost: true }];
+      if (reads.length === 0) {
+        const loss = faults.map((fault) => graph.at(fault)).find(({ what }) => what === 'lost' || what === 'corrupt');
+        return [{ ...flight, endUs: loss?.atUs ?? atUs + delayUs, fate: 'sent', isLost: loss !== undefined }];
+      }
+      return reads.map((read, copy) => {
+        return { ...flight, endUs: graph.at(read).atUs, fate: copy === 0 ? 'sent' : 'duplicated', isLost: false };
+      });
     });
   }
 }

@@ -6,24 +6,26 @@ import { clientNumber } from '../../../scenario/index.ts';
 import { broadcastOf, isObservation, sidesOf, type TraceEntry } from '../../../simulator/index.ts';
 import { chatEventsOf } from '../../pictures/chats/of-trace.ts';
 import { spansOf } from '../../pictures/spans.ts';
-import type { Election, Outage, SceneNode } from '../scene.ts';
+import type { Election, Outage, Picture, SceneNode } from '../scene.ts';
 
 /**
- * Returns the nodes with their chat windows. The probe messages that test the recovery are hidden, unless a finding is
- * about one of them.
+ * Returns the nodes with their chat windows, and the problems to mark there. The probe messages that test the recovery
+ * are hidden, unless a finding is about one of them.
  */
-export function sceneNodesOf({ details, result }: FinishedRun): readonly SceneNode[] {
+export function screensOf({ details, result, sightings = [] }: FinishedRun): Pick<Picture, 'nodes' | 'sightings'> {
   const { entries } = traceOf(details);
   const { rooms } = details.scenario.topology;
   const probes = new Set(entries.map(broadcastOf).flatMap((sent) => (sent?.isProbe ? sent.message.id : [])));
   const showsProbes = result.findings.some(({ messageId = '' }) => probes.has(messageId));
-  return nodesOf(details).map(({ id, name, role, tier, isReliable }) => {
+  const isShown = (id = '') => showsProbes || !probes.has(id);
+  const nodes = nodesOf(details).map(({ id, name, role, tier, isReliable }): SceneNode => {
     if (role !== 'client') return { id, name, role, tier, isReliable, screen: [], rooms: [] };
     const own = rooms.filter(({ members }) => members.includes(clientNumber(name, undefined)));
     const lines = chatEventsOf(entries.filter(({ node }) => node === id));
-    const screen = lines.filter((line) => showsProbes || !('message' in line && probes.has(line.message.id)));
+    const screen = lines.filter((line) => !('message' in line) || isShown(line.message.id));
     return { id, name, role, screen, rooms: Array.from(new Set([...own, ...rooms]), (room) => room.name) };
   });
+  return { nodes, sightings: sightings.filter(({ messageId }) => isShown(messageId)) };
 }
 
 export function electionsOf(details: RunDetails): readonly Election[] {

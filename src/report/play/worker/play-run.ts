@@ -24,9 +24,10 @@ import { diagramOf } from '../../pictures/record.ts';
 import { tilesOf } from '../../tiles.ts';
 import type { Edit } from '../actions.ts';
 import { type BaseRun, drawingLimits, type Picture, type WorkerReply } from '../scene.ts';
-import { applyEdits, healUsOf } from './apply-edits.ts';
+import { applyEdits, type Effect, healUsOf } from './apply-edits.ts';
+import { hasEachHappened, packetBandsOf } from './effects.ts';
 import { FlightRecorder } from './flights.ts';
-import { electionsOf, outagesOf, sceneNodesOf } from './nodes.ts';
+import { electionsOf, outagesOf, screensOf } from './nodes.ts';
 
 const diagramLimits = { rows: Number.POSITIVE_INFINITY, nodes: drawingLimits.nodes, payloadLength: 64_000_000 };
 
@@ -45,7 +46,7 @@ export function playRun(
   loadOwnProtocol?: () => Protocol,
 ): () => void {
   const protocol = loadOwnProtocol?.() ?? defined(registry.get(scenario.protocol), 'the protocol');
-  const { case: edited, switches } = applyEdits(caseSchema.parse(printedCase), edits);
+  const { case: edited, switches, effects } = applyEdits(caseSchema.parse(printedCase), edits);
   const { digest: _, ...source } = saved;
   const given = asParsedFromFile(edited);
   report({ kind: 'edited', saved: { ...source, case: given }, switches });
@@ -54,12 +55,16 @@ export function playRun(
   const code = protocolSystem(protocol, { reloadProtocol: loadOwnProtocol });
   const options: RunOptions = { system: { code, scenario, mutant: scenario.mutant }, case: given, onProgress };
   const flights = new FlightRecorder(maxEvents);
-  const judged = runWithDetails(options, { keepsTrace: true, onStart: ({ simulator }) => flights.watch(simulator) });
+  const judged = runWithDetails(options, {
+    keepsTrace: true,
+    listsSightings: true,
+    onStart: ({ simulator }) => flights.watch(simulator),
+  });
   const { digest, events } = judged.result;
   report({ kind: 'finished', digest });
   if (events > maxEvents)
     throw new Error(`The run is too large to draw: it has more than ${formatCount(maxEvents)} events`);
-  report({ kind: 'picture', picture: pictureOf(judged, options, protocol, flights) });
+  report({ kind: 'picture', picture: pictureOf(judged, options, protocol, flights, effects) });
   return () => {
     onProgress();
     reportExplanations(options, judged, report);
@@ -88,7 +93,13 @@ function reportExplanations(options: RunOptions, judged: FinishedRun, report: (r
   report({ kind: 'explained', diagram, findings: explained.findings });
 }
 
-function pictureOf(judged: FinishedRun, options: RunOptions, protocol: Protocol, flights: FlightRecorder): Picture {
+function pictureOf(
+  judged: FinishedRun,
+  options: RunOptions,
+  protocol: Protocol,
+  recorder: FlightRecorder,
+  effects: readonly Effect[],
+): Picture {
   const { mutant } = options.system;
   const { details } = judged;
   const { findings, model } = judged.result;
@@ -96,6 +107,11 @@ function pictureOf(judged: FinishedRun, options: RunOptions, protocol: Protocol,
   const counters = countersOf(judged.result);
   const eventTimesUs = [0];
   for (const { event, atUs } of trace.entries) eventTimesUs[event] ??= atUs;
+  const flights = recorder.flightsOf(trace, protocol.heartbeats ?? []);
+  const outages = outagesOf(details);
+  const played = { case: options.case, details, flights, outages };
+  const chart = defined(chartDataOf(counters, findingToShow(judged.result)), 'the chart of a single run');
+  const faults = [...chart.faults, ...packetBandsOf(effects, played)].sort((one, other) => one.startUs - other.startUs);
   return {
     protocol: mutant === undefined ? protocol.name : `${protocol.name}+${mutant}`,
     summary: protocol.summary ?? '',
@@ -103,13 +119,14 @@ function pictureOf(judged: FinishedRun, options: RunOptions, protocol: Protocol,
     healUs: healUsOf(options.case),
     endUs: details.virtualUs,
     eventTimesUs,
-    nodes: sceneNodesOf(judged),
-    flights: flights.flightsOf(trace, protocol.heartbeats ?? []),
-    outages: outagesOf(details),
+    ...screensOf(judged),
+    flights,
+    outages,
     elections: electionsOf(details),
     guarantees: tilesOf(judged.result, counters),
-    chart: defined(chartDataOf(counters, findingToShow(judged.result)), 'the chart of a single run'),
+    chart: { ...chart, faults },
     findings,
+    hasEditHappened: hasEachHappened(effects, played),
     warnings: warningsOf(judged, options.case, protocol),
   };
 }

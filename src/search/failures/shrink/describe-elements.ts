@@ -83,14 +83,18 @@ function segmentsById(entries: readonly TraceEntry[], nodeName: NameOf): Readonl
 }
 
 /** For a wildcard pattern, the description covers all decisions that it matches. */
-function describeDecision(decision: Decision, value: number | string, segments: ReadonlyMap<string, string>): string {
+export function describeDecision(
+  decision: Decision,
+  value: number | string,
+  segments?: ReadonlyMap<string, string>,
+): string {
   switch (decision.about) {
     case 'packet': {
       const { from, to, kind, key, nth, what } = decision;
       const packet = `${key === undefined ? kind : `${kind} ${key}`} from ${from} to ${to}`;
       if (nth === '*') return describePacketDecision(`every ${packet}`, what, value);
       const numbered = nth === 1 ? packet : `${packet} (the ${ordinal(nth)})`;
-      return describePacketDecision(segments.get(packetName(decision)) ?? numbered, what, value);
+      return describePacketDecision(segments?.get(packetName(decision)) ?? numbered, what, value);
     }
     case 'disk':
       return describeDiskDecision(decision, value);

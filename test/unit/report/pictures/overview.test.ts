@@ -48,6 +48,26 @@ describe('the chart', () => {
     expect(overviewWith(`faults=[${faults}]`).chart?.faults.map(({ endUs }) => endUs)).toEqual(endsUs);
   });
 
+  it.each([
+    ['isolate: cs2', ['cs2']],
+    ['isolate: gw1', ['gw1']],
+    ['isolate: [c1, db]', ['c1', 'db']],
+    ['from: gateways, to: c3', ['c3']],
+    ['between: [cs1, db]', ['cs1', 'db']],
+  ])('names only the smaller side of the partition { %s }', (cut, nodes) => {
+    const bands = overviewWith(`faults=[{ at: 300ms, partition: { ${cut} }, for: 200ms }]`).chart?.faults;
+    expect(bands).toMatchObject([{ name: 'link-outage', nodeCount: nodes.length, startUs: 300_000, endUs: 500_000 }]);
+    expect(bands?.[0]?.nodes.toSorted()).toEqual(nodes);
+  });
+
+  it('gives faults that begin together their own ends', () => {
+    const faults = '{ at: 300ms, crash: db, restart: 350ms }, { at: 300ms, crash: cs2, restart: 351ms }';
+    expect(overviewWith(`faults=[${faults}]`).chart?.faults).toMatchObject([
+      { nodes: ['db'], endUs: 650_000 },
+      { nodes: ['cs2'], endUs: 651_000 },
+    ]);
+  });
+
   it("has no band for a user's leave, which is no fault", () => {
     const prepared = prepareScenario(join(temporaryFolder({ 'chat.yaml': scenario }), 'chat.yaml'), {
       set: ['faults=[]'],
@@ -85,7 +105,14 @@ describe('the chart', () => {
       endUs: 1_000_000 + nth,
     }));
     expect(faultBandsOf(periods, 60_000_000)).toEqual([
-      { name: 'disconnect', nodes: ['c1', 'c2', 'c3'], nodeCount: 100_000, startUs: 0, endUs: 1_099_999 },
+      {
+        name: 'disconnect',
+        nodes: ['c1', 'c2', 'c3'],
+        nodeCount: 100_000,
+        startUs: 0,
+        endUs: 1_099_999,
+        isMerged: true,
+      },
     ]);
   });
 });

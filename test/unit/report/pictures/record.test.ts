@@ -1,5 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { prepareScenario } from '../../../../src/api/inputs.ts';
+import { promptUs } from '../../../../src/explain/trace/transfer-text.ts';
 import { blockOf } from '../../../../src/report/block.ts';
 import { layOutArrows } from '../../../../src/report/pictures/arrows.ts';
 import { payloadOf } from '../../../../src/report/pictures/payloads.ts';
@@ -30,6 +31,18 @@ describe('a diagram', () => {
     for (const { node, to, counterpart = -1 } of arrows) {
       expect(rows[counterpart]).toMatchObject({ node: to, label: expect.stringContaining(`from ${nodes[node]}`) });
     }
+  });
+
+  it('marks a lost packet as lost, also just before the end of the run', () => {
+    const lastMoment = `protocol: newsfeed
+topology: { clients: 2, rooms: 1 }
+operations: [{ at: 100ms, client: c1, broadcast: general }, { at: 101ms, client: c2, broadcast: general }]
+faults: [{ at: 50ms, partition: { from: c1, to: gateways }, for: 1s }]
+limits: { events: 20 }`;
+    const { rows } = recordDiagram(statedOptions(prepareScenario(lastMoment, {})), limits).diagram;
+    const post = rows.find(({ to, messageIds }) => to !== undefined && messageIds.includes('c1-1'));
+    expect(rows.at(-1)!.atUs - post!.atUs).toBeLessThan(promptUs);
+    expect(post).toMatchObject({ kind: 'unread', label: expect.stringMatching(/lost\)$/) });
   });
 
   it('ends each arrow at its read, and keeps the order of reads that have no shown row', () => {

@@ -1,3 +1,4 @@
+import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
 import { prepareScenario } from '../../../../src/api/inputs.ts';
@@ -17,6 +18,7 @@ import { caseOfSeed } from '../../../../src/search/load/generated.ts';
 import { compileProtocol } from '../../../../src/search/load/protocol-modules.ts';
 import { countersOf } from '../../../../src/search/totals/of-run.ts';
 import { findDivergence } from '../../../../src/simulator/index.ts';
+import { tuttiIn } from '../../../support/scenario-folder.ts';
 import { shippedFile } from '../../../support/shipped.ts';
 import { temporaryFolder } from '../../../support/temporary-folder.ts';
 
@@ -179,6 +181,94 @@ describe('a guarantee does not show as holding', () => {
 it('says that the model has prevented a crash', () => {
   const { warnings } = play(starter('uniform-reliable'), { kind: 'crash', atUs: 5, nodes: ['c1', 'c2'] });
   expect(warnings).toEqual([expect.stringMatching(/did not happen.*faulty: minority/)]);
+});
+
+describe('an action has not happened', () => {
+  const send: Edit = { kind: 'send', atUs: 3_000_000, node: 'c1', room: 'general', text: 'late' };
+  const crash = (atUs: number): Edit => ({ kind: 'crash', atUs, nodes: ['c1'] });
+
+  it('if its client is down', () => {
+    const base = starter('chat-server');
+    expect(play(base, send, crash(3_200_000)).hasEditHappened).toEqual([true, true]);
+    expect(play(base, send, crash(2_800_000)).hasEditHappened).toEqual([false, true]);
+    expect(play(base, crash(3_000_000), crash(2_800_000)).hasEditHappened).toEqual([false, true]);
+  });
+
+  it('if its packet is never sent', () => {
+    const base = starter('chat-server');
+    const { packet } = play(base).flights.find(({ messageIds }) => messageIds.includes('c1-1'))!;
+    const drop: Edit = { kind: 'decide', decision: { about: 'packet', ...packet, what: 'loss' }, value: 1 };
+    expect(play(base, drop).hasEditHappened).toEqual([true]);
+    expect(play(base, drop, crash(900_000)).hasEditHappened).toEqual([false, true]);
+  });
+
+  it('if its node has restarted earlier', () => {
+    const base = starter('chat-server');
+    const decision = play(base, crash(1_200_000)).outages[0]!.duration!;
+    const restart = (value: number): Edit => ({ kind: 'decide', decision, value });
+    expect(play(base, crash(1_200_000), restart(900_000), restart(400_000)).hasEditHappened).toEqual([
+      true,
+      false,
+      true,
+    ]);
+  });
+});
+
+it('a packet to a node that is down is lost', () => {
+  const { flights } = play(starter('newsfeed'), { kind: 'crash', atUs: 1_010_000, nodes: ['gw1'] });
+  expect(flights.filter(({ messageIds }) => messageIds.includes('c1-1'))).toMatchObject([
+    { fate: 'sent', isLost: true },
+  ]);
+});
+
+it('lists each client that lacks a message, also beyond those that a finding keeps', () => {
+  const { sightings } = play(starter('newsfeed', 'topology.clients=20'), {
+    kind: 'crash',
+    atUs: 1_010_000,
+    nodes: ['gw1'],
+  });
+  expect(new Set(sightings.filter(({ messageId }) => messageId === 'c1-1').map(({ nodes }) => nodes[0])).size).toBe(20);
+});
+
+it('a bubble has a written text in full, and only the start of a generated one', () => {
+  const textsOf = (base: BaseRun, ...edits: Edit[]) =>
+    play(base, ...edits).nodes.flatMap(({ screen }) =>
+      screen.flatMap((line) => (line.kind === 'sent' ? line.message.text : [])),
+    );
+  for (const text of [` ${'語'.repeat(199)}`, '👩‍🎤'.repeat(40)])
+    expect(textsOf(starter('newsfeed'), { kind: 'send', atUs: 5, node: 'c1', room: 'general', text })).toContain(text);
+  const long = `operations=[{ at: 1s, client: c1, broadcast: general, text: ${'👩‍🎤'.repeat(200)} }]`;
+  expect(textsOf(starter('newsfeed', long))).toEqual([`${'👩‍🎤'.repeat(39)}…`]);
+  const generated = textsOf(starter('newsfeed', 'operations=[]', 'workload={ broadcasts: 1, size: 5kB }'));
+  expect(generated).toEqual([expect.stringMatching(/^[a-z ]{11}…$/)]);
+});
+
+describe('the command', () => {
+  it('advises settings that make a large scenario fit', async () => {
+    const folder = temporaryFolder({});
+    const words = ['play', 'channel-100k', '--set', 'topology.clients=5'];
+    const { err } = await tuttiIn(folder, words);
+    const [, advice = ''] = /for a smaller run, add (.*)/.exec(err) ?? [];
+    expect(advice).toBe('--set topology.gateways=2');
+    expect((await tuttiIn(folder, [...words, ...advice.split(' ')])).out).toContain('wrote play.html');
+  });
+
+  it('advises no setting that the scenario rejects', async () => {
+    const scenario = 'protocol: newsfeed\ntopology: { clients: 40 }\nfaults: [{ at: 1s, crash: c40 }]';
+    const { err } = await tuttiIn(temporaryFolder({ 'large.yaml': scenario }), ['play', 'large.yaml']);
+    expect(err).toContain('write a smaller scenario');
+  });
+
+  it('takes a mutant as an option, unless the argument decides it', async () => {
+    const folder = temporaryFolder({});
+    const pageOf = async (...words: string[]) => {
+      expect((await tuttiIn(folder, ['play', ...words])).out).toContain('wrote');
+      return readFileSync(join(folder, 'play.html'), 'utf8');
+    };
+    expect((await pageOf('lost-push', '-m', 'no-gap-repair')) === (await pageOf('lost-push+no-gap-repair'))).toBe(true);
+    const { err } = await tuttiIn(folder, ['play', 'lost-push+no-polling', '-m', 'no-gap-repair']);
+    expect(err).toContain('already decides the mutant');
+  });
 });
 
 describe('rejects', () => {
