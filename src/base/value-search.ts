@@ -57,16 +57,16 @@ export class ValueSearch {
     return ranges;
   }
 
-  /** The starts of values before an ellipsis. A run shortens some texts itself, such as the last words of a program. */
+  /**
+   * The starts of values before an ellipsis, and their ends after one. A run shortens some texts itself, such as the
+   * last words of a program.
+   */
   cutRangesIn(text: string): readonly Range[] {
-    return groupsIn(text, /(…|\.{3,})/dg).flatMap(({ start: end }) =>
-      this.#values.flatMap((value) => {
-        const before = text.slice(Math.max(0, end - value.length), end);
-        const head = value.slice(0, minCutLength);
-        for (let index = before.indexOf(head); index >= 0; index = before.indexOf(head, index + 1))
-          if (value.startsWith(before.slice(index))) return { start: end - before.length + index, end };
-        return [];
-      }),
+    return groupsIn(text, /(…|\.{3,})/dg).flatMap((ellipsis) =>
+      this.#values.flatMap((value) => [
+        ...startBefore(value, text, ellipsis.start),
+        ...endAfter(value, text, ellipsis.end),
+      ]),
     );
   }
 
@@ -135,4 +135,22 @@ function hexOf(value: string): readonly string[] {
 
 function base64Pattern(encoded: string): string {
   return encoded.replace(/[+/]/g, String.raw`(?:\\?[-+/_]|%2[BFbf])`);
+}
+
+/** The longest start of `value` that `text` has before the offset `end`. */
+function startBefore(value: string, text: string, end: number): Range[] {
+  const before = text.slice(Math.max(0, end - value.length), end);
+  const head = value.slice(0, minCutLength);
+  for (let index = before.indexOf(head); index >= 0; index = before.indexOf(head, index + 1))
+    if (value.startsWith(before.slice(index))) return [{ start: end - before.length + index, end }];
+  return [];
+}
+
+/** The longest end of `value` that `text` has from the offset `start` on. */
+function endAfter(value: string, text: string, start: number): Range[] {
+  const head = text.slice(start, start + minCutLength);
+  if (head.length < minCutLength) return [];
+  for (let index = value.indexOf(head); index >= 0; index = value.indexOf(head, index + 1))
+    if (text.startsWith(value.slice(index), start)) return [{ start, end: start + value.length - index }];
+  return [];
 }

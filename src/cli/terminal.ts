@@ -4,6 +4,7 @@ import { isatty } from 'node:tty';
 import { format } from 'node:util';
 import chalk from 'chalk';
 import { safeOutput, withTokens } from '../api/safe-output.ts';
+import { cutText } from '../base/cut.ts';
 import { escapeControls, escapeLineBreaks } from '../base/escape.ts';
 import { ExitCode } from '../judge/exit-codes.ts';
 import { type Colors, colorsAt } from '../report/format.ts';
@@ -84,7 +85,7 @@ export function processTerminal(): Terminal {
         terminal.log(`progress: ${line}`);
         return;
       }
-      write('stderr', safeOutput(line).slice(0, (process.stderr.columns || 80) - 1));
+      write('stderr', cutText(safeOutput(line), 0, (process.stderr.columns || 80) - 1));
       hasProgress = true;
     },
     ...(isInteractive && isatty(0) && { ask }),

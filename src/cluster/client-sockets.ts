@@ -7,6 +7,7 @@ import http from 'node:http';
 import https from 'node:https';
 import type { Socket } from 'node:net';
 import { type WebSocket, WebSocketServer } from 'ws';
+import { shorten } from '../base/cut.ts';
 import { messageIdOf } from '../contract/bytes/index.ts';
 import type { AnyPacket, ClientRights, NodeId } from '../contract/index.ts';
 import { closeCodes, keepAliveMs, maxIdBytes, subprotocol, type Welcome } from './client/login.ts';
@@ -114,7 +115,7 @@ export class ClientSockets {
   #allowsOrigin(origin: string | undefined): boolean {
     const { origins } = this.#cluster;
     if (origin === undefined || origins === undefined || origins.includes(origin)) return true;
-    this.#monitor.reject('origin', `refused a connection: ${JSON.stringify(origin.slice(0, 100))} is not in origins`);
+    this.#monitor.reject('origin', `refused a connection: ${JSON.stringify(shorten(origin, 100))} is not in origins`);
     return false;
   }
 

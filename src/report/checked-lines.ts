@@ -1,5 +1,6 @@
 /** The sentences that say what the runs have checked, and which gaps weaken that. */
 
+import { shorten } from '../base/cut.ts';
 import { exemptionReasons, exemptions } from '../checker/index.ts';
 import { nounOf } from '../contract/groups.ts';
 import { changeKinds, completeGuarantees, findingKinds } from '../contract/index.ts';
@@ -68,7 +69,7 @@ const maxExampleLength = 40;
 function uncheckedEntryLines({ checked: { uncheckedEntries: most } }: Counters): string[] {
   if (most === null) return [];
   const entries = pluralize(most.count, 'entry', 'entries');
-  const example = JSON.stringify(most.example.slice(0, maxExampleLength));
+  const example = JSON.stringify(shorten(most.example, maxExampleLength));
   return [`not checked: up to ${entries} without a message id on a web page, such as ${example}`];
 }
 

@@ -2,6 +2,7 @@
 
 import stringWidth from 'string-width';
 import wrapAnsi from 'wrap-ansi';
+import { cutText } from '../base/cut.ts';
 import { escapeLineBreaks } from '../base/escape.ts';
 
 /** Only a command may be wider. */
@@ -34,18 +35,17 @@ export function wrapData(line: string, width: number): string[] {
 
 export function truncate(line: string, width: number): string {
   if (stringWidth(line) <= width) return line;
-  let start = '';
-  for (const { segment } of new Intl.Segmenter('en').segment(line)) {
-    if (stringWidth(start + segment) >= width) break;
-    start += segment;
-  }
-  return `${start}…`;
+  let end = 0;
+  while (stringWidth(cutText(line, 0, end + 1)) < width) end++;
+  return `${cutText(line, 0, end)}…`;
 }
 
 /** Keeps both ends of the line, such as the two nodes of a link, or a file and its line number. */
 export function truncateMiddle(line: string, width: number): string {
   if (stringWidth(line) <= width) return line;
-  const end = [...line].slice(-Math.floor(width / 3)).join('');
+  let start = line.length;
+  while (stringWidth(cutText(line, start - 1)) <= width / 3) start--;
+  const end = cutText(line, start);
   return truncate(line, width - stringWidth(end)) + end;
 }
 

@@ -1,5 +1,6 @@
 /** Errors in the user's input. Imports only `base`, so that every command can load it quickly. */
 
+import { shorten } from '../base/cut.ts';
 import { escapeLineBreaks, escapeOutput } from '../base/escape.ts';
 import { itemAt } from '../base/lists.ts';
 
@@ -43,8 +44,10 @@ const maxLines = 40;
 
 export function errorAt(location: SourceLocation, description: string, remedy?: string): ScenarioError {
   const { file, line, column } = location;
-  const shortened = (text: string) => (text.length > maxLineLength ? `${text.slice(0, maxLineLength)}…` : text);
-  const message = description.split('\n', maxLines).map(shortened).join('\n');
+  const message = description
+    .split('\n', maxLines)
+    .map((text) => shorten(text, maxLineLength))
+    .join('\n');
   return remedy === undefined ? { file, line, column, message } : { file, line, column, message, remedy };
 }
 

@@ -1,4 +1,6 @@
 /** Shows how the content of a delivered message differs from the content that was sent. */
+
+import { cutText } from '../../base/cut.ts';
 import { escapeInvisible } from '../../base/escape.ts';
 import type { ContentDifference } from '../../contract/index.ts';
 
@@ -12,9 +14,17 @@ export function firstDifference(sentText: string, gotText: string): ContentDiffe
   while (offset < sent.length && sent[offset] === got[offset]) offset++;
   const start = Math.max(0, offset - charactersBefore);
   const end = offset + charactersAfter;
-  const excerptOf = (characters: readonly string[]) =>
-    `${start > 0 ? '…' : ''}${characters.slice(start, end).join('')}${end < characters.length ? '…' : ''}`;
-  return { offset, sentLength: sent.length, gotLength: got.length, sent: excerptOf(sent), got: excerptOf(got) };
+  const excerptOf = (text: string, codePoints: readonly string[]) => {
+    const lengthOf = (count: number) => codePoints.slice(0, count).join('').length;
+    return `${start > 0 ? '…' : ''}${cutText(text, lengthOf(start), lengthOf(end))}${end < codePoints.length ? '…' : ''}`;
+  };
+  return {
+    offset,
+    sentLength: sent.length,
+    gotLength: got.length,
+    sent: excerptOf(sentText, sent),
+    got: excerptOf(gotText, got),
+  };
 }
 
 /**

@@ -1,4 +1,6 @@
 /** The checker's data model: rooms, receivers, and the sender, outcome and deliveries of each message. */
+
+import { cutText, shorten } from '../../base/cut.ts';
 import { partitionPoint } from '../../base/lists.ts';
 import type { Guarantees, MessageId, NodeId, Outcome, RoomId } from '../../contract/index.ts';
 import { Deliveries, RunStore } from './deliveries.ts';
@@ -397,12 +399,16 @@ export class Room {
   }
 }
 
-const maxNameLength = 40;
+/** Ids may differ at any place, so only an extreme one is cut. Several UUIDs with a prefix stay whole. */
+const maxNameLength = 160;
+/** A cut id keeps its end, where a counter usually is. */
+const endLength = 24;
 
 /**
  * Shortens and quotes a message id for reports. In a recorded log, or for an unsent message, the id may be any text.
  */
 export function nameOfMessage(id: MessageId): string {
-  const short = id.length > maxNameLength ? `${id.slice(0, maxNameLength)}…` : id;
+  const short =
+    id.length > maxNameLength ? shorten(id, maxNameLength - endLength) + cutText(id, id.length - endLength) : id;
   return /^[\w.:@/+~-]+$/.test(short) ? short : JSON.stringify(short);
 }

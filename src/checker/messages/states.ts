@@ -1,6 +1,8 @@
 /**
  * Checks that the `state` that clients report converges. It is opaque JSON, so only devices of one user are compared.
  */
+
+import { shorten } from '../../base/cut.ts';
 import { allowsMissedMessages } from '../../contract/index.ts';
 import type { Anomalies } from './anomalies.ts';
 import type { EventOf } from './events.ts';
@@ -71,6 +73,5 @@ export function checkStates(
 }
 
 function quote(value: unknown): string {
-  const json = JSON.stringify(value) ?? 'missing';
-  return json.length > maxQuotedCharacters ? `${json.slice(0, maxQuotedCharacters)}…` : json;
+  return shorten(JSON.stringify(value) ?? 'missing', maxQuotedCharacters);
 }

@@ -4,6 +4,7 @@
  */
 import { linkSync, mkdirSync, symlinkSync } from 'node:fs';
 import { posix } from 'node:path';
+import { shorten } from '../../base/cut.ts';
 import { DamagedImage, type FileAttributes } from './image.ts';
 
 /** `content` is a real file. A special file is a device or a FIFO. */
@@ -162,5 +163,5 @@ export function checkedPath(path: string): string {
 
 /** Escapes control characters, which a terminal would obey. */
 export function quoted(text: string): string {
-  return JSON.stringify(text.slice(0, 200));
+  return JSON.stringify(shorten(text, 200));
 }

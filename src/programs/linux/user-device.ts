@@ -5,6 +5,7 @@
  */
 
 import { z } from 'zod';
+import { shorten } from '../../base/cut.ts';
 import { escapeControls } from '../../base/escape.ts';
 import { tabActions } from '../../simulator/index.ts';
 import type { MachineEvent } from '../machine/guest.ts';
@@ -112,7 +113,7 @@ export class UserDevice implements Subsystem {
     if (typeof report === 'string') {
       this.#reportViolation(
         'misused',
-        `writes ${line.slice(0, maxQuotedCharacters)} to /dev/tutti, which is not a valid report: ${report}`,
+        `writes ${shorten(line, maxQuotedCharacters)} to /dev/tutti, which is not a valid report: ${report}`,
       );
     } else if ('description' in report) {
       this.#reportViolation(report.type === 'misused' ? 'misused' : 'asserted', report.description, report.stack);

@@ -3,6 +3,8 @@
  * a program becomes an arrow. TCP segments, timers, heartbeats and disk operations are shown only at the highest level
  * of detail.
  */
+
+import { shorten } from '../../base/cut.ts';
 import { itemAt } from '../../base/lists.ts';
 import type { HopGraph } from '../../explain/graph/hop-graph.ts';
 import { describeEvent } from '../../explain/trace/describe.ts';
@@ -83,16 +85,28 @@ export class Narrator {
 
   outputOf({ event, atUs, node }: TraceEntry, line: string): Draft {
     const messageIds = [...new Set(this.#graph.idsIn(line))];
-    return { event, atUs, node, kind: 'output', level: 'all', label: shorten(line), content: line, messageIds };
+    return {
+      event,
+      atUs,
+      node,
+      kind: 'output',
+      level: 'all',
+      label: shorten(line, maxLabelLength),
+      content: line,
+      messageIds,
+    };
   }
 
   #arrowOf({ event, atUs }: TraceEntry, transfer: Transfer): Draft {
     const { from, to, ids, content, readIndex } = transfer;
     const messageIds = [...new Set(ids)];
-    const text = shorten(textOf(this.#graph, transfer).trim()) || '(white space)';
+    const text = shorten(textOf(this.#graph, transfer).trim(), maxLabelLength) || '(white space)';
     // Encoding or truncation may hide a message id, so list the hidden ids after the text.
     const hiddenIds = messageIds.filter((id) => !text.includes(id));
-    const remarks = [hiddenIds.length > 0 && `with ${shorten(hiddenIds.join(', '))}`, this.#fateOf(transfer)];
+    const remarks = [
+      hiddenIds.length > 0 && `with ${shorten(hiddenIds.join(', '), maxLabelLength)}`,
+      this.#fateOf(transfer),
+    ];
     const remark = remarks.filter(Boolean).join('; ');
     return {
       event,
@@ -162,8 +176,4 @@ function contentOf(entry: TraceEntry): unknown {
   if (entry.what === 'socket') return entry.name === 'write' ? entry.detail.bytes : undefined;
   const hasContent = ['observe', 'operation', 'data-loss', 'exit-reason', 'corrupt', 'lost'].includes(entry.what);
   return hasContent ? entry.detail : undefined;
-}
-
-function shorten(text: string): string {
-  return text.length <= maxLabelLength ? text : `${text.slice(0, maxLabelLength - 1)}…`;
 }

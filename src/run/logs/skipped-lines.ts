@@ -1,5 +1,6 @@
 /** Counts the lines of a log that have no event, and remembers those that may still turn out to be one. */
 
+import { shorten } from '../../base/cut.ts';
 import type { ScenarioError, SourceLocation } from '../../scenario/errors.ts';
 import { errorAt } from '../../scenario/errors.ts';
 import type { Fields } from './line.ts';
@@ -19,7 +20,7 @@ export class SkippedLines {
   add({ event, node, message }: Fields, location: SourceLocation): void {
     this.count++;
     if (typeof event === 'string' && this.eventNames.size < maxEventNames)
-      this.eventNames.add(event.slice(0, maxNameLength));
+      this.eventNames.add(shorten(event, maxNameLength));
     const isId = typeof message === 'string' || typeof message === 'number';
     if (node !== undefined && isId && !this.#byMessage.has(String(message)))
       this.#byMessage.set(String(message), { location, event });

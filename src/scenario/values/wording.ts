@@ -1,4 +1,5 @@
 import editDistance from 'damerau-levenshtein';
+import { shorten } from '../../base/cut.ts';
 
 /** Longer words get no suggestion, because a comparison takes quadratic time and memory. */
 const maxWordLength = 64;
@@ -6,7 +7,7 @@ const maxWordLength = 64;
 /** Quotes a value of a scenario file in an error: short, on one line. */
 export function quoteValue(value: unknown): string {
   if (value === undefined || value === null) return 'nothing';
-  if (typeof value === 'string') return JSON.stringify(value.length > 40 ? `${value.slice(0, 40)}…` : value);
+  if (typeof value === 'string') return JSON.stringify(shorten(value, 40));
   if (typeof value === 'number' || typeof value === 'boolean' || typeof value === 'bigint') return String(value);
   return Array.isArray(value) ? 'a list' : 'a mapping';
 }

@@ -1,5 +1,6 @@
 /** Checks, member by member, that a value is a protocol. Its list of nodes is checked when `layout` is called. */
 import { z } from 'zod';
+import { shorten } from '../../base/cut.ts';
 import { commandArgumentKinds, observationNames, type Protocol, roles } from '../../contract/index.ts';
 import { errorAt, InputError } from '../../scenario/errors.ts';
 import { keysOf, sortedKeys } from '../../scenario/values/fields.ts';
@@ -174,5 +175,5 @@ function describeValue(value: unknown): string {
   if (Array.isArray(value)) return 'a list';
   if (typeof value === 'object' && value !== null) return 'an object';
   const text = typeof value === 'string' ? JSON.stringify(value) : String(value);
-  return text.length > 60 ? `${text.slice(0, 59)}…` : text;
+  return shorten(text, 60);
 }

@@ -4,6 +4,7 @@
  * in `src/protocols` count as user code. The rest of this package, Node and module loaders do not.
  */
 
+import { shorten } from '../../base/cut.ts';
 import { platform } from '../../base/platform/index.ts';
 import type { ErrorOrigin } from '../../contract/finding-key.ts';
 
@@ -101,7 +102,7 @@ export function describeThrown(value: unknown): string {
     text = 'something that cannot be shown';
   }
   const line = text.trim().split('\n', 1)[0] as string;
-  return line.length > maxCharacters ? `${line.slice(0, maxCharacters - 1)}…` : line;
+  return shorten(line, maxCharacters);
 }
 
 function formatThrown(value: unknown): string {

@@ -1,4 +1,6 @@
 /** The chat windows of a recorded log, for `tutti check`. */
+
+import { shorten } from '../../../base/cut.ts';
 import type { NodeId, Violation } from '../../../contract/index.ts';
 import type { Recording } from '../../../run/logs/recording.ts';
 import type { ChatEvent, ChatMessage } from './chat.ts';
@@ -76,5 +78,5 @@ function itemsAt(recording: Recording, seq: number): readonly ChatMessage[] {
 const maxShownLength = 200;
 
 function messageOf(id: string, body = ''): ChatMessage {
-  return { id, text: body.length > maxShownLength ? `${body.slice(0, maxShownLength)}…` : body };
+  return { id, text: shorten(body, maxShownLength) };
 }
