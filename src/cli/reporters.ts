@@ -3,7 +3,7 @@
  * as files in the folder of the failure files. Also finds out which shard of the seeds this machine runs.
  */
 
-import { dirname, isAbsolute, relative, sep } from 'node:path';
+import { dirname, isAbsolute, join, relative, sep } from 'node:path';
 import { InputError } from '../api/inputs.ts';
 import { isInProject, projectOf } from '../base/files/project.ts';
 import { appendText } from '../base/files/write.ts';
@@ -20,7 +20,9 @@ import { type Case, formatError, type ScenarioError } from '../scenario/index.ts
 import type { Deadline } from '../search/load/deadline.ts';
 import type { Shard } from '../search/report.ts';
 import type { JudgedEntry, JudgedReport } from '../search/verdicts.ts';
+import { removeEarlierReports } from './earlier-reports.ts';
 import { bugReport, errorJson, fileProblem, pickOne, usageError } from './errors.ts';
+import { defaultFolder } from './options.ts';
 import type { OutputFolder } from './output-folder.ts';
 import { failureToDraw, type ReportedRun, reportPages } from './pictures.ts';
 import type { SystemOfEntry } from './screens.ts';
@@ -169,6 +171,15 @@ export function reportFiles(shard: Shard | null = null) {
     html: `report${suffix}.html`,
     junit: `junit${suffix}.xml`,
   };
+}
+
+/** Call this before the command reads its inputs. @throws InputError for an unknown reporter. */
+export function removeReportsToReplace(
+  { out = defaultFolder, reporter = [] }: { readonly out?: string; readonly reporter?: readonly string[] },
+  shard?: Shard,
+): void {
+  const names = [...reportersOf(reporter, {})].flatMap((each) => reportFiles(shard)[each] ?? []);
+  removeEarlierReports(names.map((name) => join(out, name)));
 }
 
 function appendSummary(path: string, text: string, terminal: Terminal): void {

@@ -5,11 +5,11 @@ import { exemptionReasons, exemptions } from '../checker/index.ts';
 import { nounOf } from '../contract/groups.ts';
 import { changeKinds, completeGuarantees, findingKinds } from '../contract/index.ts';
 import type { Counters } from '../search/totals/counters.ts';
-import { exemptedLines, guaranteesText, ledgerText } from './finding.ts';
+import { exemptedLines, guaranteesText, undeliveredLines } from './finding.ts';
 import { formatCount, pluralize, shortDuration } from './format.ts';
 import { testedModelLines } from './model-text.ts';
 
-/** Lists the guarantees. `isVerbose` adds the fault model, the ledger, and the checks of the final reads. */
+/** Lists the guarantees. `isVerbose` adds the fault model, the missing deliveries, and the checks of the final reads. */
 export function checkedLines(counters: Counters, isVerbose = true): string[] {
   const { deliveryDeadlineUs, ledger } = counters.checked;
   // Under `chaos`, each seed may have its own deadline.
@@ -19,7 +19,7 @@ export function checkedLines(counters: Counters, isVerbose = true): string[] {
   return [
     ...claims,
     ...testedModelLines(counters),
-    ledgerText(ledger),
+    ...undeliveredLines(ledger),
     ...exemptedLines(exemptedOf(counters).filter(isNotExpected)),
     ...(hasPassed(counters) ? finalReadsLines(counters) : []),
   ];

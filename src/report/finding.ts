@@ -34,19 +34,21 @@ export function findingTitle({ kind, property, check, missedBy }: Finding): stri
 }
 
 const ledgerStates: readonly (readonly [LedgerState, string])[] = [
-  ['delivered', 'delivered'],
   ['notExpected', 'not expected'],
   ['tolerated', 'tolerated'],
   ['findings', 'missing'],
   ['undecided', 'undecided'],
 ];
 
-/** The delivery counts: `40 possible deliveries: 36 delivered, 4 tolerated`. */
-export function ledgerText(ledger: Pick<Ledger, LedgerState | 'total'>): string {
-  const states = ledgerStates
-    .filter(([state]) => state === 'delivered' || ledger[state] > 0)
-    .map(([state, text]) => `${formatCount(ledger[state])} ${text}`);
-  return `${pluralize(ledger.total, 'possible delivery', 'possible deliveries')}: ${states.join(', ')}`;
+/**
+ * Counts the deliveries that did not happen, by the checker's judgement. The other ones have their count in the
+ * verdict, which leaves out probes and final reads.
+ */
+export function undeliveredLines(ledger: Pick<Ledger, LedgerState>): string[] {
+  const states = ledgerStates.flatMap(([state, text]) =>
+    ledger[state] === 0 ? [] : `${formatCount(ledger[state])} ${text}`,
+  );
+  return states.length === 0 ? [] : [`not delivered, with probes and final reads: ${states.join(', ')}`];
 }
 
 /**

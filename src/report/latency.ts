@@ -34,7 +34,7 @@ export function percentilesText({ p50, p99 }: Percentiles): string {
 /** Rounds down, so that only a saturated node has 100%. */
 export function loadText(busyPpm: number): string {
   const percent = Math.floor(busyPpm / 10_000);
-  return percent === 0 ? 'less than 1%' : `${percent}%`;
+  return percent === 0 ? 'under 1%' : `${percent}%`;
 }
 
 /** Says how many deliveries have missed the deadline, if any have. That includes those that a fault exempts. */

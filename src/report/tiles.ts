@@ -61,12 +61,11 @@ export function tilesOf(judgement: Judgement, counters: Counters): readonly Tile
 }
 
 export function tilesOfLog(checked: CheckResult): readonly Tile[] {
-  const { deadlineUs, persistence, skippedChecks } = checked;
-  const gap = skippedChecks.length > 0 ? 'no violation, but see Unchecked' : undefined;
+  const { deadlineUs } = checked;
   return allTilesOf({
     ...checked,
     punctuality: deadlineUs === null ? undefined : `within ${shortDuration(deadlineUs)}, unless a fault delays it`,
-    gapOf: (name) => (name === 'persisted' && persistence !== 'tested' ? 'not tested' : gap),
+    gapOf: (name) => gapOfLog(name, checked),
   });
 }
 
@@ -151,6 +150,12 @@ function gapOfRuns(name: TileName, counters: Counters): string | undefined {
   if (name === 'ordered' && checked.mostArrivedMessages < 2) return 'not tested: one message';
   if (needsAgreement(name) && isNeverMet('agreement')) return 'not tested: one receiver';
   return name === 'persisted' && persistedGaps(counters).length > 0 ? 'checked only in part' : undefined;
+}
+
+function gapOfLog(name: TileName, { persistence, messages, partlyChecked }: CheckResult): string | undefined {
+  if (name === 'persisted' && persistence !== 'tested') return 'not tested';
+  if (name === 'ordered' && messages < 2) return 'not tested: one message';
+  return partlyChecked.map(tileOfProperty).includes(name) ? 'checked only in part; see Unchecked' : undefined;
 }
 
 function punctualityOf({ checked: { deliveryDeadlineUs }, deliveriesByDeadline }: Counters): string | undefined {

@@ -423,8 +423,6 @@ export interface LatencySeries {
 
 export interface LoadSeries {
   readonly stepUs: number;
-  /** The length of the windows in which utilisation is measured. A step has a whole number of them. */
-  readonly windowUs: number;
   readonly tiers: readonly TierLoad[];
 }
 
@@ -433,7 +431,7 @@ export interface TierLoad {
   readonly name: string;
   readonly nodes: number;
   /**
-   * - `busy-ppm`, with a capacity: the highest utilisation of any of its nodes, in any window of the step.
+   * - `busy-ppm`, with a capacity: the highest utilisation of any of its nodes, in any second that overlaps the step.
    * - `packets`: the packets that all its nodes sent in the step, plus those that were sent to them.
    */
   readonly unit: 'busy-ppm' | 'packets';

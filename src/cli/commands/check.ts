@@ -5,16 +5,16 @@ import { writeAtomically } from '../../base/files/write.ts';
 import { type ExitCode, exitCodeOf } from '../../judge/exit-codes.ts';
 import { checkSummary, rootFindingsOf } from '../../report/check-summary.ts';
 import { chatsOfLog } from '../../report/pictures/chats/of-log.ts';
+import { overviewOfLog } from '../../report/pictures/log-overview.ts';
 import { pageOf } from '../../report/pictures/page.ts';
 import { summaryText } from '../../report/text.ts';
-import { tilesOfLog } from '../../report/tiles.ts';
-import { LogSeries } from '../../run/counters/log-series.ts';
 import { type CheckOptions, checkHistory } from '../../run/logs/check.ts';
 import { findJoinedId } from '../../run/logs/joined-ids.ts';
 import { Recording } from '../../run/logs/recording.ts';
 import { findTimeError } from '../../run/logs/time-errors.ts';
 import { parseClaims } from '../../scenario/claims.ts';
 import { sortErrors } from '../../scenario/errors.ts';
+import { removeEarlierReports } from '../earlier-reports.ts';
 import { defineCommand, jsonOption, type OptionValues, setOption } from '../options.ts';
 import { requireDistinctFiles } from '../pictures.ts';
 import { projectNameOf } from '../project-name.ts';
@@ -72,8 +72,7 @@ function checkFiles(files: readonly string[], options: CheckOptions, terminal: T
   const error = findJoinedId(recording) ?? findTimeError(recording, options);
   if (error !== undefined) throw new InputError([error]);
   terminal.progress('checking');
-  const observer = new LogSeries(recording);
-  return { recording, checked: checkHistory(recording, options, observer), series: observer.series() };
+  return { recording, checked: checkHistory(recording, options) };
 }
 
 /** @throws InputError for a wrong claim. */
@@ -95,17 +94,16 @@ function checkAndPrint(
 ): ExitCode {
   const { html } = options;
   requireDistinctFiles(html === undefined ? [] : [['html', html]], files);
-  const { recording, checked, series } = checkFiles(files, parseOptions(options), terminal);
+  removeEarlierReports([html]);
+  const claims = parseOptions(options);
+  const { recording, checked } = checkFiles(files, claims, terminal);
   const summary = checkSummary(checked, files.map(nameOf));
   if (html !== undefined) {
-    const overview = {
-      tiles: tilesOfLog(checked),
-      chart: series ? { ...series, deadlineUs: checked.deadlineUs } : undefined,
-    };
     const runs = rootFindingsOf(checked).map((finding, nth) => ({
       block: defined(summary.findings[nth], 'the block of a finding'),
       chats: chatsOfLog(recording, finding),
     }));
+    const overview = overviewOfLog(recording, claims, checked);
     writeAtomically(html, [pageOf(projectNameOf('.'), overview, runs, summary)]);
     terminal.log(`wrote ${html}`);
   }

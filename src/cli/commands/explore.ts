@@ -37,6 +37,7 @@ import {
   type Environment,
   missingShardVariable,
   readShardOption,
+  removeReportsToReplace,
   reporterOption,
   type ShardOption,
   writeReports,
@@ -104,12 +105,13 @@ export async function exploreScenarios(
   environment: Environment = process.env,
 ): Promise<ExitCode> {
   const { shardOption, ...settings } = readExploreOptions(request, environment);
+  const reporter = [...(request.reporter ?? []), ...(shardOption ? ['json'] : [])];
+  removeReportsToReplace({ ...request, reporter }, settings.shard);
   const plan = planScenarios(withOwnRegressions(orOwnScenarios(files)), request);
   const scenarios = plan.scenarios.map(({ prepared }) => prepared);
   if (request.test !== undefined) for (const prepared of scenarios) requireChaos(prepared, '--test');
   const { listener, show } = watchProgress(plan, settings, terminal);
   const base = request.base === undefined ? undefined : openBase(request.base, scenarios);
-  const reporter = [...(request.reporter ?? []), ...(shardOption ? ['json'] : [])];
   const searchOutput = new SearchOutput({ ...request, reporter }, terminal, environment, plan);
   if (plan.skippedNote !== undefined) terminal.log(plan.skippedNote);
   logShard(shardOption, environment, terminal);

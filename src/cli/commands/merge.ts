@@ -19,7 +19,7 @@ import { judgeReport } from '../../search/verdicts.ts';
 import { fileProblem, toError, usageError } from '../errors.ts';
 import { filesIn } from '../inputs.ts';
 import { defineCommand, folderOption, jsonOption, type OptionValues, verboseOption } from '../options.ts';
-import { type Environment, reporterOption, writeReports } from '../reporters.ts';
+import { type Environment, removeReportsToReplace, reporterOption, writeReports } from '../reporters.ts';
 import { SearchOutput } from '../search.ts';
 import { type Terminal, toolVersion } from '../terminal.ts';
 
@@ -40,6 +40,7 @@ export async function mergeShards(
   terminal: Terminal,
   environment: Environment = process.env,
 ): Promise<ExitCode> {
+  removeReportsToReplace(request);
   const files = findShards(folder);
   const untrustedFolders = files.flatMap((file) => untrustedFoldersOf(file));
   const output = new SearchOutput({ ...request, untrustedFolders }, terminal, environment);

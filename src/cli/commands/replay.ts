@@ -13,6 +13,7 @@ import { duration, readQuantity } from '../../scenario/values/units.ts';
 import { withErrorsInFile } from '../../search/failures/file.ts';
 import { failingReports, type Replay, replay, replayOptionsOf } from '../../search/failures/replay.ts';
 import { maskedSettingsOf } from '../../search/load/system-parts.ts';
+import { removeEarlierReports } from '../earlier-reports.ts';
 import {
   findScenarioFiles,
   NoFailureError,
@@ -182,6 +183,7 @@ async function replayRun(
   terminal: Terminal,
 ): Promise<ExitCode> {
   const { found, protocol, json = false } = options;
+  removeEarlierReports([options.html]);
   // The wait for a debugger needs the default effect of signals.
   if (options.inspect !== undefined) watch.stop();
   let openedFailure: PreparedFailure;

@@ -13,7 +13,7 @@ import { orOwnScenarios, type Plan, planScenarios } from '../inputs.ts';
 import { watchInterruptsDuringRuns } from '../interruptible-runs.ts';
 import { defineCommand, type OptionValues, optionGroup, runAndExploreOptions, scenariosArgument } from '../options.ts';
 import { inputFilesOf, requireDistinctFiles } from '../pictures.ts';
-import { type Environment, reporterOption, reportFiles, writeReports } from '../reporters.ts';
+import { type Environment, removeReportsToReplace, reporterOption, reportFiles, writeReports } from '../reporters.ts';
 import { planOwnRuns, planRuns, type ScenarioRuns, searchOptionsOf } from '../run-plan.ts';
 import { writeScreensOfFailures } from '../screens.ts';
 import { SearchOutput } from '../search.ts';
@@ -65,6 +65,7 @@ export async function runScenarios(
   environment: Environment = {},
   rerun: (v8Flags: readonly string[]) => Promise<ExitCode | undefined> = async () => undefined,
 ): Promise<ExitCode> {
+  removeReportsToReplace(options);
   const plan = planScenarios(orOwnScenarios(files), options);
   const searchOutput = new SearchOutput(options, terminal, environment, plan);
   const v8Flags = flagsIfLarge([...plan.regressions, ...plan.scenarios].map(({ prepared }) => prepared));

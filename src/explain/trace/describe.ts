@@ -260,9 +260,7 @@ export function describePacket(packet: AnyPacket): string {
   const summary = summaryOf(packet);
   if (summary !== undefined) return summary;
   const { kind, ...rest } = packet;
-  const text = Object.entries(rest)
-    .map(([name, value]) => `${name} ${describeValue(value)}`)
-    .join(', ');
+  const text = Object.entries(rest).map(describeField).join(', ');
   return text === '' ? kind : `${kind} (${shorten(text, 160)})`;
 }
 

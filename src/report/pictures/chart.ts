@@ -7,6 +7,7 @@ import { area, curveStepAfter, line } from 'd3-shape';
 import type { FaultBand, LatencySeries, LoadSeries, RunSeries, TierLoad } from '../../run/result.ts';
 import type { Counters } from '../../search/totals/counters.ts';
 import { formatAverage, formatCount, pluralize, shortDuration } from '../format.ts';
+import { loadText, percentilesText } from '../latency.ts';
 import {
   caption,
   chartSvgOf,
@@ -65,7 +66,9 @@ export function chartOf(data: ChartData, width: number): Markup {
   const { faults, load } = data;
   const axis = timeAxisOf(data, width);
   const labels = faultLabelsOf(faults, axis);
-  const latencyTop = (3.5 + Math.max(-1, ...labels.map(({ row }) => row))) * rowHeight;
+  // The label of the finding has its own row, below those of the faults.
+  const findingRows = data.findingUs === undefined ? 0 : 1;
+  const latencyTop = (3.5 + findingRows + Math.max(-1, ...labels.map(({ row }) => row))) * rowHeight;
   const latencyBottom = latencyTop + latencyHeights[data.findingUs === undefined ? 'pass' : 'finding'];
   const loadTop = latencyBottom + 2 * rowHeight;
   const bottom = load.tiers.length === 0 ? latencyBottom : loadTop + load.tiers.length * tierHeight;
@@ -73,11 +76,12 @@ export function chartOf(data: ChartData, width: number): Markup {
   const parts = [
     faults.map((band) => bandOf(band, axis, latencyTop, bottom)),
     timeTicksOf(axis, latencyTop, bottom),
+    data.findingUs !== undefined && findingLineOf(axis.x(data.findingUs), latencyTop, bottom),
     latencyOf(data, axis, latencyTop, latencyBottom),
     load.tiers.length > 0 && caption(loadTop - 6, loadCaptionOf(load, width)),
     load.tiers.map((tier, nth) => tierOf(tier, load, axis, loadTop + nth * tierHeight)),
     labels.map((label) => faultLabelOf(label, axis, latencyTop)),
-    data.findingUs !== undefined && findingMarkOf(axis.x(data.findingUs), axis, latencyTop, bottom),
+    data.findingUs !== undefined && findingLabelOf(axis.x(data.findingUs), axis, latencyTop),
     caption(13, 'Latency of deliveries, by time of sending'),
     legendOf(axis.left, 2 * rowHeight - 3),
   ];
@@ -141,16 +145,20 @@ function latencyOf({ latency, deadlineUs }: ChartData, axis: TimeAxis, top: numb
     const to = axis.x(Math.min(point.sentUs + stepUs, axis.endUs));
     return markup`<rect x="${from}" y="${top}" width="${to - from}" height="${bottom - top}" opacity="0"><title>${pointText(point)}</title></rect>\n`;
   });
-  const deadline =
-    deadlineUs !== null &&
-    markup`<g class="deadline" stroke-dasharray="5 4">${rule(left, right, y(deadlineUs), 'violation')}</g>
-${text(right, y(deadlineUs) - 5, `deadline without faults: ${shortDuration(deadlineUs)}`, 'violation', 'end')}`;
+  const deadline = deadlineUs !== null && deadlineOf(deadlineUs, y(deadlineUs), axis, top);
   return markup`${grid}${curves}${deadline}${hints}`;
 }
 
+/** The label stays below `top`, because other labels are above it. */
+function deadlineOf(deadlineUs: number, y: number, { left, right }: TimeAxis, top: number): Markup {
+  const labelY = y - top < rowHeight ? y + 13 : y - 5;
+  return markup`<g class="deadline" stroke-dasharray="5 4">${rule(left, right, y, 'violation')}</g>
+${text(right, labelY, `deadline without faults: ${shortDuration(deadlineUs)}`, 'violation', 'end')}`;
+}
+
 function pointText({ sentUs, count, latencyUs }: Point): string {
-  const figures = percentiles.toReversed().map(({ key, label }) => `${label} ${shortDuration(latencyUs[key])}`);
-  return `sent from ${shortDuration(sentUs)} on: ${pluralize(count, 'delivery', 'deliveries')}; ${figures.join(', ')}`;
+  const figures = `${percentilesText(latencyUs)}, all within ${shortDuration(latencyUs.max)}`;
+  return `sent from ${shortDuration(sentUs)} on: ${pluralize(count, 'delivery', 'deliveries')}; ${figures}`;
 }
 
 function legendOf(left: number, y: number): Markup {
@@ -161,20 +169,14 @@ function legendOf(left: number, y: number): Markup {
   return markup`${keys}`;
 }
 
-function tierOf(
-  tier: TierLoad,
-  { stepUs, windowUs }: LoadSeries,
-  { x, left, right, endUs }: TimeAxis,
-  top: number,
-): Markup {
+function tierOf(tier: TierLoad, { stepUs }: LoadSeries, { x, left, right, endUs }: TimeAxis, top: number): Markup {
   const { name, nodes, unit, values } = tier;
   const bottom = top + tierHeight - 5;
   const peak = Math.max(0, ...values);
   const y = scaleLinear([0, unit === 'busy-ppm' ? 1_000_000 : Math.max(1, peak)], [bottom, top]).clamp(true);
   const shape = area<number>((_, step) => x(Math.min(step * stepUs, endUs)), bottom, y).curve(curveStepAfter);
-  const figure =
-    unit === 'busy-ppm' ? `${formatAverage(peak / 10_000)}% busy` : `${formatAverage((peak * 1_000_000) / stepUs)}/s`;
-  const meaning = unit === 'busy-ppm' ? `its busiest node, over ${shortDuration(windowUs)}` : 'packets per second';
+  const figure = unit === 'busy-ppm' ? `${loadText(peak)} busy` : `${formatAverage((peak * 1_000_000) / stepUs)}/s`;
+  const meaning = unit === 'busy-ppm' ? 'its busiest node in each second' : 'packets per second';
   const label = nodes > 1 ? `${name} ×${formatCount(nodes)}` : name;
   const fits = label.length * letterWidth < left - 6;
   return markup`<g class="tier"><title>${name}: ${meaning}</title><rect x="${left}" y="${top}" width="${right - left}" height="${bottom - top}" fill="transparent" stroke="${light('rule')}"/>
@@ -204,7 +206,7 @@ function nameOfBand({ name, nodes, nodeCount, endUs }: FaultBand): string {
   return `${name.replaceAll('-', ' ')}${place}${endUs === null ? ', until the end' : ''}`;
 }
 
-function bandText(band: FaultBand): string {
+export function bandText(band: FaultBand): string {
   const { startUs, endUs, isMerged } = band;
   if (isMerged && endUs !== null)
     return `Between ${shortDuration(startUs)} and ${shortDuration(endUs)}: ${nameOfBand(band)}`;
@@ -236,9 +238,14 @@ function faultLabelOf({ band, left, row }: FaultLabel, { x }: TimeAxis, chartTop
   return markup`<path d="M${x(band.startUs)} ${y - 10}V${chartTop}" stroke="${light('fault')}" opacity="0.7"/>${text(left, y, nameOfBand(band), 'fault')}`;
 }
 
-function findingMarkOf(at: number, { right }: TimeAxis, top: number, bottom: number): Markup {
-  const label = '✗ tutti notices the finding';
-  const fits = at + label.length * letterWidth < right;
-  return markup`<g class="noticed"><path d="M${at} ${top}V${bottom}" stroke="${light('violation')}" stroke-width="2"/>
-${text(fits ? at + 5 : at - 5, top + 14, label, 'violation', fits ? 'start' : 'end')}</g>`;
+function findingLineOf(at: number, top: number, bottom: number): Markup {
+  return markup`<path class="noticed" d="M${at} ${top - 2}V${bottom}" stroke="${light('violation')}" stroke-width="2"/>\n`;
+}
+
+/** The cross stands above the line, unless the chart is too narrow for that. */
+function findingLabelOf(at: number, { right }: TimeAxis, top: number): Markup {
+  const words = 'tutti notices the finding';
+  const width = `✗ ${words}`.length * letterWidth;
+  if (at + width < right) return text(at - 5, top - 5, `✗ ${words}`, 'violation');
+  return text(Math.max(width, at + 5), top - 5, `${words} ✗`, 'violation', 'end');
 }

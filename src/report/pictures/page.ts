@@ -47,6 +47,9 @@ export function pictureOf(diagram: DiagramData): Picture {
   return { svg: svgOf(diagram, 'The main steps'), packed: gzipSync(JSON.stringify(diagram)).toString('base64') };
 }
 
+const runHeading = markup`<h2 class="scope">One run: the one that is saved for this finding</h2>`;
+const searchHeading = markup`<h2 class="scope">The whole search: all of its runs together</h2>`;
+
 /**
  * The page of a command. `runs` are those of `summary.findings`. A single finding is on the first page, with the chart
  * of its own run. Several findings are a list of links to their pages.
@@ -61,9 +64,12 @@ export function pageOf(project: string, overview: Overview, runs: readonly PageR
   };
   const [first] = runs;
   if (runs.length <= 1) {
-    const top = overviewMarkup({ ...overview, chart: first?.overview?.chart ?? overview.chart });
+    // A search has no chart of its own. The chart then shows the finding's run, and the results still count all runs.
+    const chart = first?.overview?.chart ?? overview.chart;
+    const isOfSearch = chart !== undefined && overview.chart === undefined;
+    const top = overviewMarkup({ ...overview, chart }, isOfSearch ? runHeading : undefined);
     const finding = first && markup`<div id="${idOf(0)}">${runMarkup(first, undefined)}</div>`;
-    const body = markup`${heading}${top}${finding}${resultsMarkup(summary, linkTo)}`;
+    const body = markup`${heading}${top}${finding}${isOfSearch && searchHeading}${resultsMarkup(summary, linkTo)}`;
     return reportOf(title, markup`<main class="run">${body}</main>`);
   }
   const items = runs.map(

@@ -163,6 +163,9 @@ const overviewStyle = `
 @media (min-width: 600px) and (max-width: 1099px) { .charts .medium { display: block; } }
 @media (min-width: 1100px) { .charts .wide { display: block; } }
 details { margin: 12px 0; }
+.fault-list { margin: -10px 0 0; }
+.fault-list ul { margin: 0; padding-left: 24px; columns: 360px; }
+.scope { margin: 16px 0 0; padding-top: 8px; border-top: 1px solid var(--rule); font-size: 14px; color: var(--faint); }
 .finding-list { margin: 12px 0; padding-left: 24px; }
 .finding-list li { margin: 8px 0; }
 .finding-list li::marker { color: var(--violation); font-weight: bold; }

@@ -2,8 +2,8 @@
 import type { Percentiles } from '../result.ts';
 
 /**
- * Counts non-negative integers in buckets no wider than 1/16 of their value. So the quantiles of millions of latencies
- * need a few hundred numbers. The maximum is exact.
+ * Counts non-negative integers, each rounded up to two significant digits. So the quantiles of millions of latencies
+ * need a few hundred numbers, and have no digit that was not measured. The maximum is exact.
  */
 export class Histogram {
   /** Ends with the bucket of the maximum. */
@@ -52,19 +52,19 @@ export class Histogram {
   }
 }
 
+/** The edges from 10 to 99, from 100 to 990, and so on. */
+const bucketsPerDecade = 90;
+
 function bucketOf(value: number): number {
-  if (value < 16) return value;
-  let shift = 0;
-  let rest = value;
-  for (; rest >= 2 ** 32; shift++) rest = Math.floor(rest / 2);
-  const more = 27 - Math.clz32(rest);
-  rest >>>= more;
-  shift += more;
-  return 16 * (shift + 1) + (rest - 16);
+  let decade = 0;
+  let unit = 1;
+  for (; value > 100 * unit; unit *= 10) decade++;
+  return decade * bucketsPerDecade + Math.ceil(value / unit);
 }
 
 function upperEdgeOf(bucket: number): number {
-  if (bucket < 16) return bucket;
-  const shift = Math.floor(bucket / 16) - 1;
-  return (16 + (bucket % 16) + 1) * 2 ** shift - 1;
+  let digits = bucket;
+  let unit = 1;
+  for (; digits > 100; digits -= bucketsPerDecade) unit *= 10;
+  return digits * unit;
 }

@@ -1,44 +1,27 @@
 /** Collects the series of a recorded log. Its times count from its first line, and it shows no load. */
-import type { FaultPeriod } from '../../checker/index.ts';
-import type { LogObserver } from '../logs/check.ts';
+import { defined } from '../../base/assert.ts';
+import { type CheckOptions, checkerOf } from '../logs/check.ts';
 import type { Recording } from '../logs/recording.ts';
 import type { RunSeries } from '../result.ts';
 import { DeliveryLatencies } from './delivery-latencies.ts';
 import { faultBandsOf } from './fault-bands.ts';
 
-export class LogSeries implements LogObserver {
-  readonly #latencies = new DeliveryLatencies(null);
-  readonly #startUs: number;
-  readonly #endUs: number | undefined;
-  #faults: readonly FaultPeriod[] = [];
-
-  constructor(recording: Recording) {
-    const hasTimes = recording.files.length === 1 && recording.countOf('broadcast') > 0;
-    this.#startUs = (hasTimes && recording.timeUsOf(0)) || 0;
-    this.#endUs = hasTimes ? recording.timeUsOf(recording.length - 1) : undefined;
-  }
-
-  readonly onLatency = (latencyUs: number, sentUs: number): void =>
-    this.#latencies.add(this.#sinceStart(sentUs), Math.max(0, latencyUs));
-
-  onFaults(periods: readonly FaultPeriod[]): void {
-    this.#faults = periods.map((period) => ({
-      ...period,
-      startUs: this.#sinceStart(period.startUs),
-      endUs: period.endUs === null ? null : this.#sinceStart(period.endUs),
-    }));
-  }
-
-  /** Null for a log without times or broadcasts, or of several files. */
-  series(): RunSeries | null {
-    if (this.#endUs === undefined) return null;
-    const endUs = this.#sinceStart(this.#endUs);
-    const load = { stepUs: endUs, windowUs: endUs, tiers: [] };
-    return { endUs, faults: faultBandsOf(this.#faults, endUs), latency: this.#latencies.series(), load };
-  }
-
-  /** The clocks of a real system may step back. */
-  #sinceStart(atUs: number): number {
-    return Math.max(0, atUs - this.#startUs);
-  }
+/** The recording must have a clock. The checker decides which deliveries have a latency, as it does in a run. */
+export function seriesOfLog(recording: Recording, options: CheckOptions): RunSeries {
+  const endUs = defined(recording.spanUs, 'the span of a log with a clock');
+  const startUs = defined(recording.timeUsOf(0), 'the time of the first line');
+  const sinceStart = (atUs: number) => Math.max(0, atUs - startUs);
+  const latencies = new DeliveryLatencies(null);
+  const checker = checkerOf(recording, options, (latencyUs, sentUs) => latencies.add(sinceStart(sentUs), latencyUs));
+  const faults = checker.faults.periods().map((period) => ({
+    ...period,
+    startUs: sinceStart(period.startUs),
+    endUs: period.endUs === null ? null : sinceStart(period.endUs),
+  }));
+  return {
+    endUs,
+    faults: faultBandsOf(faults, endUs),
+    latency: latencies.series(),
+    load: { stepUs: endUs, tiers: [] },
+  };
 }

@@ -7,7 +7,7 @@ import { groupBy } from '../../base/lists.ts';
 import { groupOf } from '../../contract/groups.ts';
 import type { NodeId, Operation, Property } from '../../contract/index.ts';
 import type { BusyTimeListener, SimNode, Simulator } from '../../simulator/index.ts';
-import type { BusiestNode, LoadSeries } from '../result.ts';
+import type { BusiestNode, LoadSeries, TierLoad } from '../result.ts';
 import { TimeBuckets } from './time-buckets.ts';
 
 const secondUs = 1_000_000;
@@ -24,10 +24,8 @@ export class TierLoads implements Property {
   /** By node id. The fresh clients of the final reads count for no tier, so they get the index after the last. */
   readonly #tierIndexes: Uint32Array;
   readonly #packets: TierBuckets;
-  /** The longest busy time of a node in a window of `firstStepUs`. */
-  readonly #shortPeaks: TierBuckets;
-  /** The same in a second. A long run reports these, because nearly all of its buckets contain a short burst. */
-  readonly #secondPeaks: TierBuckets;
+  /** The longest busy time of a node in a second. */
+  readonly #peaks: TierBuckets;
   readonly #meters: NodeMeter[] = [];
   readonly #clock: Pick<Simulator, 'nowUs'>;
   #traffic: Traffic = 'workload';
@@ -38,9 +36,8 @@ export class TierLoads implements Property {
     this.#tiers = groupBy(participants, ({ spec }) => groupOf(spec));
     const { length } = this.#tiers;
     this.#tierIndexes = new Uint32Array(nodes.length).fill(length);
-    this.#packets = tierBuckets(length + 1, (one, other) => one + other);
-    this.#shortPeaks = tierBuckets(length, Math.max);
-    this.#secondPeaks = tierBuckets(length, Math.max);
+    this.#packets = tierBuckets(firstStepUs, length + 1, (one, other) => one + other);
+    this.#peaks = tierBuckets(secondUs, length, Math.max);
     this.#tiers.forEach((members, tierIndex) => {
       for (const node of members) this.#watch(node, tierIndex);
     });
@@ -71,18 +68,18 @@ export class TierLoads implements Property {
   /** Work that is due after `endUs` does not count. */
   measure(endUs: number): { readonly busiestNode: BusiestNode | null; readonly series: LoadSeries } {
     for (const { node } of this.#meters) node.capacity?.reportBusyTime(endUs);
-    // All buckets get the same width and number.
-    for (const buckets of [this.#packets, this.#shortPeaks, this.#secondPeaks]) buckets.at(endUs);
-    const { stepUs } = this.#packets;
-    const windowUs = stepUs < secondUs ? firstStepUs : secondUs;
-    const tiers = this.#tiers.map((members, tierIndex) => {
-      const tier = { name: groupOf(members[0].spec), nodes: members.length };
-      if (members.every(({ spec }) => spec.capacity === undefined))
-        return { ...tier, unit: 'packets', values: valuesOf(this.#packets, tierIndex) } as const;
-      const peaksUs = valuesOf(windowUs === secondUs ? this.#secondPeaks : this.#shortPeaks, tierIndex);
-      return { ...tier, unit: 'busy-ppm', values: peaksUs.map((busyUs) => busyUs * (secondUs / windowUs)) } as const;
+    // Both series reach the end of the run. A step of the packets then lies within one step of the peaks.
+    for (const buckets of [this.#packets, this.#peaks]) buckets.at(endUs);
+    const { stepUs, buckets: steps } = this.#packets;
+    const tiers = this.#tiers.map((members, tierIndex): TierLoad => {
+      const hasCapacity = members.some(({ spec }) => spec.capacity !== undefined);
+      const series = hasCapacity ? this.#peaks : this.#packets;
+      // The microseconds of a second are its parts per million.
+      const values = steps.map((_, step) => series.at(step * stepUs)[tierIndex] ?? 0);
+      const unit = hasCapacity ? 'busy-ppm' : 'packets';
+      return { name: groupOf(members[0].spec), nodes: members.length, unit, values };
     });
-    return { busiestNode: this.#busiestNode(), series: { stepUs, windowUs, tiers } };
+    return { busiestNode: this.#busiestNode(), series: { stepUs, tiers } };
   }
 
   #switchTo(traffic: Traffic): void {
@@ -97,83 +94,55 @@ export class TierLoads implements Property {
   #watch(node: SimNode, tierIndex: number): void {
     this.#tierIndexes[node.id] = tierIndex;
     if (node.spec.capacity === undefined) return;
-    const meter = new NodeMeter(
-      node,
-      new BusyWindow(firstStepUs, this.#shortPeaks, tierIndex),
-      new BusyWindow(secondUs, this.#secondPeaks, tierIndex),
-    );
+    const meter = new NodeMeter(node, this.#peaks, tierIndex);
     node.watchBusyTime(meter);
     this.#meters.push(meter);
   }
 
   /** If several nodes are saturated, the one with the most work in the whole run explains most. */
   #busiestNode(): BusiestNode | null {
-    const [busiest] = this.#meters.toSorted(
-      (one, other) => other.second.peakUs - one.second.peakUs || other.totalUs - one.totalUs,
-    );
-    // The microseconds of a second are its parts per million.
-    return busiest === undefined ? null : { node: busiest.node.name, busyPpm: busiest.second.peakUs };
+    const [busiest] = this.#meters.toSorted((one, other) => other.peakUs - one.peakUs || other.totalUs - one.totalUs);
+    return busiest === undefined ? null : { node: busiest.node.name, busyPpm: busiest.peakUs };
   }
 }
 
+/** Sums the busy time of one node in each second, and raises its tier's peaks. It keeps only the latest second. */
 class NodeMeter implements BusyTimeListener {
   readonly node: SimNode;
-  readonly second: BusyWindow;
-  totalUs = 0;
-  readonly #short: BusyWindow;
-
-  constructor(node: SimNode, short: BusyWindow, second: BusyWindow) {
-    this.node = node;
-    this.#short = short;
-    this.second = second;
-  }
-
-  wasBusy(fromUs: number, toUs: number): void {
-    this.totalUs += toUs - fromUs;
-    this.#short.add(fromUs, toUs);
-    this.second.add(fromUs, toUs);
-  }
-}
-
-/** Sums the busy time of one node in consecutive windows, and raises its tier's peaks. It keeps only the latest window. */
-class BusyWindow {
-  /** The longest busy time in any window so far. */
+  /** The longest busy time in any second so far. */
   peakUs = 0;
-  readonly #lengthUs: number;
+  totalUs = 0;
   readonly #peaks: TierBuckets;
   readonly #tierIndex: number;
   #endUs = 0;
   #busyUs = 0;
 
-  constructor(lengthUs: number, peaks: TierBuckets, tierIndex: number) {
-    this.#lengthUs = lengthUs;
+  constructor(node: SimNode, peaks: TierBuckets, tierIndex: number) {
+    this.node = node;
     this.#peaks = peaks;
     this.#tierIndex = tierIndex;
   }
 
-  add(fromUs: number, toUs: number): void {
+  wasBusy(fromUs: number, toUs: number): void {
+    this.totalUs += toUs - fromUs;
     for (let atUs = fromUs; atUs < toUs; atUs = this.#endUs) {
       if (atUs >= this.#endUs) {
-        this.#endUs = (Math.floor(atUs / this.#lengthUs) + 1) * this.#lengthUs;
+        this.#endUs = (Math.floor(atUs / secondUs) + 1) * secondUs;
         this.#busyUs = 0;
       }
       this.#busyUs += Math.min(toUs, this.#endUs) - atUs;
       this.peakUs = Math.max(this.peakUs, this.#busyUs);
-      const peaksUs = this.#peaks.at(this.#endUs - this.#lengthUs);
+      const peaksUs = this.#peaks.at(this.#endUs - secondUs);
       peaksUs[this.#tierIndex] = Math.max(peaksUs[this.#tierIndex] ?? 0, this.#busyUs);
     }
   }
 }
 
-function tierBuckets(length: number, combine: (one: number, other: number) => number): TierBuckets {
-  return new TimeBuckets(firstStepUs, {
+function tierBuckets(stepUs: number, length: number, combine: (one: number, other: number) => number): TierBuckets {
+  return new TimeBuckets(stepUs, {
     create: () => new Array<number>(length).fill(0),
     merge(target, other) {
       for (let index = 0; index < length; index++) target[index] = combine(target[index] ?? 0, other[index] ?? 0);
     },
   });
-}
-
-function valuesOf({ buckets }: TierBuckets, tierIndex: number): number[] {
-  return buckets.map((bucket) => bucket?.[tierIndex] ?? 0);
 }

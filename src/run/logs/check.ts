@@ -1,12 +1,6 @@
 /** Checks a recorded log of any system. Returns the findings, the log lines that show them, and the skipped checks. */
 
-import {
-  type FaultPeriod,
-  MessageChecker,
-  type MessageCounts,
-  mergeViolations,
-  type Persistence,
-} from '../../checker/index.ts';
+import { MessageChecker, type MessageCounts, mergeViolations, type Persistence } from '../../checker/index.ts';
 import {
   completeGuarantees,
   findContradiction,
@@ -19,7 +13,7 @@ import { Doubts } from './doubts.ts';
 import { hasReachedOthers } from './echoes.ts';
 import { beforeLog, eventsOf } from './events.ts';
 import { type EvidenceLine, evidenceLine, findEvidence } from './evidence.ts';
-import { findNotChecked } from './not-checked.ts';
+import { findNotChecked, type SkippedCheck, type WeakenedProperty } from './not-checked.ts';
 import type { Recording } from './recording.ts';
 import { findRemedy } from './remedies.ts';
 
@@ -64,6 +58,8 @@ export interface CheckResult extends Judgement {
   readonly findings: readonly (Finding & LogEvidence)[];
   /** The guarantees that this log cannot verify, each with the reason. */
   readonly skippedChecks: readonly string[];
+  /** The properties that `skippedChecks` are about. */
+  readonly partlyChecked: readonly WeakenedProperty[];
   /** The names of all checks that failed. A finding may cover several of them, but names only one. */
   readonly failedChecks: readonly string[];
   readonly persistence: Persistence;
@@ -73,34 +69,33 @@ export interface CheckResult extends Judgement {
   readonly spanUs: number | null;
 }
 
-/** Gets the data for a chart, with the times of the log. A log without times, or of several files, has no such data. */
-export interface LogObserver {
-  onLatency(latencyUs: number, sentUs: number): void;
-  onFaults(periods: readonly FaultPeriod[]): void;
-}
-
 /** The latency limit if none is stated; scenarios have the same default. */
 const defaultLatencyMs = 5_000;
 
 /** The same default that `heal.within` has in scenarios that run programs. */
 const defaultHealWithinMs = 180_000;
 
-export function checkHistory(recording: Recording, options: CheckOptions, observer?: LogObserver): CheckResult {
+export function checkHistory(recording: Recording, options: CheckOptions): CheckResult {
   const settings = settingsOf(recording, options);
   const { guarantees, isComplete, isFinished } = settings;
-  const checker = checkerOf(recording, settings, observer?.onLatency);
+  const checker = checkerOf(recording, options);
   const doubts = new Doubts(recording, checker, settings);
   const checked = checker.findings(isFinished, [], (miss, exemption) => doubts.addMiss(miss, exemption));
   const { violations, counts, hasDelivered, persistence, failedChecks } = checked;
-  observer?.onFaults(checker.faults.periods());
   const findings = mergeViolations(violations()).map((violation) => withEvidence(recording, violation, isComplete));
   // A client that gets nothing may have no line at all, so only a complete log shows that a sender was alone.
   const needsOthers = !isComplete && guarantees.to !== 'one';
   const hasEvidence = hasDelivered && (!needsOthers || hasReachedOthers(checker));
   const withoutEvidence = hasDelivered || recording.countOf('delivered') > 0 ? 'echoes' : 'none';
   const deliveries = hasEvidence ? 'some' : withoutEvidence;
+  const judgement = judgeLog({ findings, doubts: doubts.close(checked), deliveries });
+  const skipped = [
+    ...findNotChecked(recording, settings, { rooms: [...checker.rooms.values()], counts, findings }),
+    ...(persistence === 'untestable' ? [gapOfPersistence] : []),
+    ...gapsOfEnds(settings, doubts.inFlight.size),
+  ];
   return {
-    ...judgeLog({ findings, doubts: doubts.close(checked), deliveries }),
+    ...judgement,
     guarantees,
     nodes: recording.nodes.texts.length,
     messages: recording.messages.texts.filter((_, message) => !recording.isChange(message)).length,
@@ -113,21 +108,24 @@ export function checkHistory(recording: Recording, options: CheckOptions, observ
     persistence,
     deadlineUs: settings.checksLatency ? settings.latencyLimitUs : null,
     spanUs: recording.spanUs ?? null,
-    skippedChecks: [
-      ...findNotChecked(recording, settings, { rooms: [...checker.rooms.values()], counts, findings }),
-      ...(persistence === 'untestable' ? ['whether messages survive a crash: no `read` or delivery shows it'] : []),
-      ...gapsOfEnds(settings, doubts.inFlight.size),
-    ],
+    skippedChecks: skipped.map(({ text }) => text),
+    partlyChecked: [...new Set(skipped.flatMap(({ weakens }) => weakens))],
   };
 }
 
-function gapsOfEnds({ isUnfinished, whyUnfinished }: ReturnType<typeof settingsOf>, inFlight: number): string[] {
+const gapOfPersistence: SkippedCheck = {
+  text: 'whether messages survive a crash: no `read` or delivery shows it',
+  weakens: ['persisted'],
+};
+
+function gapsOfEnds({ isUnfinished, whyUnfinished }: ReturnType<typeof settingsOf>, inFlight: number): SkippedCheck[] {
   if (whyUnfinished.length === 0) return [];
   const why = [
     ...whyUnfinished,
     ...(inFlight > 0 ? [`${inFlight} ${inFlight === 1 ? 'is' : 'are'} in flight`] : []),
   ].join('; ');
-  return [`whether the ${isUnfinished ? 'first and last' : 'last'} messages reach everyone: ${why}`];
+  const text = `whether the ${isUnfinished ? 'first and last' : 'last'} messages reach everyone: ${why}`;
+  return [{ text, weakens: ['all-or-nothing'] }];
 }
 
 function settingsOf({ files, options: logged }: Recording, options: CheckOptions) {
@@ -157,11 +155,12 @@ function settingsOf({ files, options: logged }: Recording, options: CheckOptions
 }
 
 /** Returns a checker that has recorded the whole log. */
-function checkerOf(
+export function checkerOf(
   recording: Recording,
-  settings: ReturnType<typeof settingsOf>,
-  onLatency: LogObserver['onLatency'] | undefined,
+  options: CheckOptions,
+  onLatency?: (latencyUs: number, sentUs: number) => void,
 ): MessageChecker {
+  const settings = settingsOf(recording, options);
   const isOneFile = recording.files.length === 1;
   const checker = new MessageChecker({
     ...settings,

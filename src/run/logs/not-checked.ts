@@ -18,7 +18,15 @@ interface Checked {
   readonly findings: readonly Violation[];
 }
 
-type Gap = readonly [isMissing: boolean, what: string, why: string];
+/** A property of the checker that a log may leave partly unchecked. */
+export type WeakenedProperty = 'ordered' | 'exactly-once' | 'all-or-nothing' | 'persisted' | 'liveness';
+
+export interface SkippedCheck {
+  readonly text: string;
+  readonly weakens: readonly WeakenedProperty[];
+}
+
+type Gap = readonly [isMissing: boolean, what: string, why: string, ...weakens: WeakenedProperty[]];
 
 const noOrder = 'several files have no common order';
 
@@ -26,7 +34,7 @@ export function findNotChecked(
   recording: Recording,
   { guarantees, isComplete }: Settings,
   checked: Checked,
-): readonly string[] {
+): readonly SkippedCheck[] {
   const { order, to: recipients, persisted } = guarantees;
   const hasSeveralFiles = recording.files.length > 1;
   const { hasTwoReceivers, withoutPredecessor } = analyzeSessions(recording);
@@ -42,21 +50,40 @@ export function findNotChecked(
       recording.countOf('broadcast') === 0 && messages.length > 0,
       'anyone sent the delivered messages',
       'no line has the event `broadcast`',
+      'exactly-once',
     ],
     [
       order.length > 0 && loggedLate.length > 0,
       `the order of sending holds for ${listNames(loggedLate)}`,
       'the `broadcast` line follows a delivery or the acknowledgement',
+      'ordered',
     ],
     [rejected.length > 0, `${listNames(rejected)} would have arrived`, 'the send was rejected'],
-    [silentNodes.length > 0, `messages reach ${listNames(silentNodes)}`, 'no line shows a delivery there'],
-    [recording.countOf('acknowledged') === 0, 'acknowledged messages are kept', 'no line has the event `acknowledged`'],
-    [!recording.hasBodies, 'messages are altered', 'no line has a `body`'],
-    [order.includes('total') && !hasTwoReceivers, 'all get the same order', 'no room has two nodes with deliveries'],
+    [
+      silentNodes.length > 0,
+      `messages reach ${listNames(silentNodes)}`,
+      'no line shows a delivery there',
+      'all-or-nothing',
+    ],
+    [
+      recording.countOf('acknowledged') === 0,
+      'acknowledged messages are kept',
+      'no line has the event `acknowledged`',
+      'all-or-nothing',
+      'persisted',
+    ],
+    [!recording.hasBodies, 'messages are altered', 'no line has a `body`', 'exactly-once'],
+    [
+      order.includes('total') && !hasTwoReceivers,
+      'all get the same order',
+      'no room has two nodes with deliveries',
+      'ordered',
+    ],
     [
       order.includes('total') && persisted && !isComplete && withoutPredecessor.length > 0,
       `anything is missing before ${listNames(withoutPredecessor)}`,
       'no node has deliveries on both sides',
+      'all-or-nothing',
     ],
     [
       checked.counts.exempted.some(
@@ -64,27 +91,33 @@ export function findNotChecked(
       ),
       'a fault explains each repeated job',
       'log each `fault` with a `time` in one file, and use --complete',
+      'exactly-once',
     ],
     ...gapsOfChanges(recording),
     [
       hasSeveralFiles && order.length > 0 && recording.countOf('peer') > 0,
       'a peer delivers a message without an earlier one that a crash lost',
       noOrder,
+      'ordered',
     ],
     [
       recording.hasTimes && recording.firstUntimedSeq !== undefined && recording.countOf('fault') > 0,
       'the system recovers in time after a fault',
       'only some lines have a `time`',
+      'liveness',
     ],
-    [hasSeveralFiles && order.includes('real-time'), 'messages keep real-time order', noOrder],
+    [hasSeveralFiles && order.includes('real-time'), 'messages keep real-time order', noOrder, 'ordered'],
     ...gapsOfSorting(recording),
     [
       !hasSeveralFiles && order.includes('real-time') && checked.rooms.some(hasUnacknowledgedEcho),
       "messages keep real-time order after a sender's own delivery",
       'it may be a local echo, so log `acknowledged`',
+      'ordered',
     ],
   ];
-  return gaps.flatMap(([isMissing, what, why]) => (isMissing ? [`whether ${what}: ${why}`] : []));
+  return gaps.flatMap(([isMissing, what, why, ...weakens]) =>
+    isMissing ? { text: `whether ${what}: ${why}`, weakens } : [],
+  );
 }
 
 function gapsOfSorting(recording: Recording): readonly Gap[] {
@@ -92,24 +125,31 @@ function gapsOfSorting(recording: Recording): readonly Gap[] {
   if (files.length > 1 || firstBackwardSeq === undefined || firstUntimedSeq === undefined) return [];
   const backward = `the time goes back in line ${recording.locationOf(firstBackwardSeq).line}`;
   const untimed = `line ${recording.locationOf(firstUntimedSeq).line} has no \`time\` to sort by`;
-  return [[true, 'the lines are in the order of events', `${backward}, but ${untimed}`]];
+  return [[true, 'the lines are in the order of events', `${backward}, but ${untimed}`, 'ordered']];
 }
 
 function gapsOfChanges(recording: Recording): readonly Gap[] {
   const hasSeveralFiles = recording.files.length > 1;
   const hasChanges = recording.countOf('edit') + recording.countOf('delete') > 0;
   return [
-    [hasChanges && hasSeveralFiles, 'a client goes back to an older version of a message', noOrder],
-    [recording.countOf('removing') > 0 && hasSeveralFiles, 'a removed member still gets messages', noOrder],
+    [hasChanges && hasSeveralFiles, 'a client goes back to an older version of a message', noOrder, 'ordered'],
+    [
+      recording.countOf('removing') > 0 && hasSeveralFiles,
+      'a removed member still gets messages',
+      noOrder,
+      'all-or-nothing',
+    ],
     [
       hasChanges && recording.countOf('listed') === 0,
       'edits and deletions reach anyone',
       'no line has the event `listed`',
+      'all-or-nothing',
     ],
     [
       recording.countOf('edit') > 0 && lacksBodies(recording),
       'each list has the last edit',
       'some entries have no `body`',
+      'all-or-nothing',
     ],
   ];
 }

@@ -225,6 +225,15 @@ export class Recording {
     this.firstBackwardSeq = undefined;
   }
 
+  /**
+   * Treats all files as one, as if their clocks agreed. That is good enough for a chart, but not for a verdict.
+   * Afterwards, the events have other numbers, and no longer know their files.
+   */
+  mergeFiles(): void {
+    this.files.splice(0, this.files.length, { name: 'all files', start: 0, end: this.length });
+    this.sortByTime();
+  }
+
   kindOf(seq: number) {
     return eventKinds[this.#kinds.get(seq)] as Exclude<EventKind, 'options'>;
   }

@@ -78,7 +78,7 @@ const tierLoadSchema = z.object({
   nodes: countSchema,
   unit: z
     .enum(['busy-ppm', 'packets'])
-    .describe('with a capacity, the highest utilisation of a node in a window; else the packets from and to the tier'),
+    .describe('with a capacity, the highest utilisation of a node in a second; else the packets from and to the tier'),
   values: z.array(countSchema).readonly().describe('one for each step, from time 0 on'),
 });
 
@@ -95,7 +95,7 @@ export const seriesSchema = z.object({
   endUs: countSchema,
   faults: z.array(faultBandSchema).readonly(),
   latency: z.object({ stepUs: countSchema, points: z.array(latencyPointSchema).readonly() }),
-  load: z.object({ stepUs: countSchema, windowUs: countSchema, tiers: z.array(tierLoadSchema).readonly() }),
+  load: z.object({ stepUs: countSchema, tiers: z.array(tierLoadSchema).readonly() }),
 });
 
 const programUsageSchema = z.object({

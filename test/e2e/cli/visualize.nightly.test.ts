@@ -1,8 +1,17 @@
 /** Pictures as the command writes them, and as a real browser shows them. */
 
-import { existsSync, mkdtempSync, readdirSync, readFileSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
+import {
+  existsSync,
+  mkdirSync,
+  mkdtempSync,
+  readdirSync,
+  readFileSync,
+  rmSync,
+  symlinkSync,
+  writeFileSync,
+} from 'node:fs';
 import { tmpdir } from 'node:os';
-import { join, resolve } from 'node:path';
+import { basename, dirname, join, resolve } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { type Browser, chromium } from 'playwright-core';
 import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vitest';
@@ -351,6 +360,122 @@ operations: [{ at: 100ms, client: c1, broadcast: general }, { at: 200ms, client:
     const [held, later] = arrows.filter(({ label }) => label.startsWith('from store to server'));
     expect([held?.label, later?.label].join()).toMatch(/number 1.*number 2/);
     expect([held!.top < later!.top, held!.bottom > later!.bottom]).toEqual([true, true]);
+  });
+
+  describe.each([1366, 390])('at a width of %i pixels', (width) => {
+    /** Runs the command, and opens its page, which must fit the width. */
+    async function openReport(name: string, words: string, files: Record<string, string> = {}) {
+      const file = `${name}-${width}/report.html`;
+      mkdirSync(join(folder, dirname(file)), { recursive: true });
+      for (const [path, text] of Object.entries(files)) writeFileSync(join(folder, path), text);
+      const options = /^(run|explore)/.test(words) ? ['-r', 'html', '-o', dirname(file)] : ['--html', file];
+      const { out } = await tuttiIn(folder, [...words.split(' '), ...options]);
+      const opened = await open(file, '', width);
+      expect(await opened.page.evaluate('document.documentElement.scrollWidth')).toBe(width);
+      return { ...opened, out, chart: opened.page.locator('.chart:visible') };
+    }
+
+    const linesOf = (events: readonly object[]) => events.map((event) => `${JSON.stringify(event)}\n`).join('');
+
+    /** ann sends a message each second. She and bob get it after its latency. */
+    function eventsWith(latenciesMs: readonly number[], idOf = (nth: number) => `m${nth}`) {
+      return latenciesMs.flatMap((latencyMs, nth) => {
+        const message = idOf(nth);
+        const time = 1_800_000_000_000 + nth * 1_000;
+        return [
+          { time, event: 'broadcast', node: 'ann', message },
+          { time: time + 1, event: 'acknowledged', node: 'ann', message },
+          ...['ann', 'bob'].map((node) => ({ time: time + latencyMs, event: 'delivered', node, message })),
+        ];
+      });
+    }
+
+    it('the chart has the load that the terminal prints', async () => {
+      const { out, chart } = await openReport(
+        'busy',
+        'run busy-room --set workload.every=1s --set workload.broadcasts=3',
+      );
+      const [, load] = /the busiest node is gw1, at (\d+%)/.exec(out) ?? [];
+      expect(await chart.locator('.peak', { hasText: 'busy' }).textContent()).toContain(`peak ${load} busy`);
+    });
+
+    it('a pass has one count of deliveries, and lists its faults', async () => {
+      const files = { 'chat.yaml': `protocol: channel-servers\n${gatewayCrash}` };
+      const { page, out } = await openReport('chat', 'run chat.yaml', files);
+      const counts = (await page.textContent('main'))?.match(/\d+ (possible )?deliver(ies|ed)(?!;)/g);
+      expect([...new Set(counts)]).toEqual(['40 deliveries']);
+      expect(out).toContain('40 deliveries');
+      expect(await page.locator('.fault-list li:visible').allInnerTexts()).toEqual([
+        'At 500ms: crash of gw2, for 200ms',
+      ]);
+    });
+
+    it('the labels of the deadline and of the finding are both readable', async () => {
+      const sizes = '--set topology.gateways=1 --set topology.clients=500 --set topology.capacity.gateway=500';
+      const { page, chart } = await openReport('late', `run large-room ${sizes}`);
+      const boxOf = async (text: string) => (await chart.getByText(text).boundingBox())!;
+      const [finding, deadline] = [await boxOf('tutti notices'), await boxOf('deadline without faults')];
+      expect(finding.y + finding.height).toBeLessThanOrEqual(deadline.y);
+      const frame = (await page.locator('.charts').boundingBox())!;
+      for (const { x, width } of [finding, deadline])
+        expect([x >= frame.x, x + width <= frame.x + frame.width]).toEqual([true, true]);
+    });
+
+    it("a search's figures stand apart from those of its shrunk run", async () => {
+      const files = { 'search.yaml': 'protocol: channel-servers\nchaos: [crashes]' };
+      const command = 'explore search.yaml --mutant broadcast-then-store --seeds 1 -w 0';
+      const { page } = await openReport('search', command, files);
+      expect(await page.textContent('main')).toMatch(
+        /One run: .*Latency of deliveries.*before it is durable.*The whole search.*Checked.*\d+ deliveries/s,
+      );
+      expect(await page.locator('.scope:visible').count()).toBe(2);
+    });
+
+    it('a diagram gives the size of a packet once', async () => {
+      const scenario = withMutant(lostPush, 'no-gap-repair');
+      const { page, pane } = await openReport('size', `replay ${basename(scenario)} --set network.wire=encoded`);
+      await page.getByLabel('Events').selectOption('all');
+      expect(await pane('Diagram').textContent()).toMatch(/\d+ bytes/);
+      expect(await pane('Diagram').textContent()).not.toMatch(/bytes \d+ bytes/);
+    });
+
+    it('a log without bodies has grey tiles only for what it leaves unchecked', async () => {
+      const { page } = await openReport('tiles', 'check plain.jsonl', { 'plain.jsonl': linesOf(eventsWith([5, 5])) });
+      expect(await page.locator('.holds b').allTextContents()).toEqual(['ordered', 'all-or-nothing']);
+      expect(await page.locator('.unchecked b').allTextContents()).toEqual(['exactly-once', 'persisted']);
+    });
+
+    it('the latency of a log has no digit that was not measured', async () => {
+      const events = eventsWith([66]).concat({
+        time: 1_800_000_000_090,
+        event: 'delivered',
+        node: 'eve',
+        message: 'm0',
+      });
+      const { chart } = await openReport('digits', 'check digits.jsonl', { 'digits.jsonl': linesOf(events) });
+      expect(await chart.textContent()).toContain('3 deliveries; half within 66ms, 99% within 90ms, all within 90ms');
+    });
+
+    it('several logs with times have a chart', async () => {
+      const events = eventsWith([20, 30, 40]);
+      const ofNode = (name: string) => linesOf(events.filter(({ node }) => node === name));
+      const files = { 'ann.jsonl': ofNode('ann'), 'bob.jsonl': ofNode('bob') };
+      const { page, chart } = await openReport('several', 'check bob.jsonl ann.jsonl', files);
+      expect(await chart.locator('.p50 circle').count()).toBe(3);
+      expect(await chart.textContent()).toContain('sent from 2s on: 2 deliveries; half within 40ms');
+      expect(await page.innerText('.chart-note')).toContain('assumes that the clocks of the 2 files agree');
+    });
+
+    it.each([39, 135, 400])('ids with an emoji after %i letters keep the part that differs', async (length) => {
+      const events = eventsWith([5, 5], (nth) => `${'x'.repeat(length)}${'🎉'.repeat(20)}-number${nth}`);
+      const lateCopy = { ...events[3]!, time: 1_800_000_002_000 };
+      const files = { 'ids.jsonl': linesOf([...events.toSpliced(3, 1), lateCopy]) };
+      const { page, out } = await openReport(`ids-${length}`, 'check ids.jsonl', files);
+      for (const text of [await page.innerText('.sentences'), out.replace(/\s/g, '')]) {
+        expect(text).toMatch(/number0.*number1|number1.*number0/s);
+        expect(text).not.toMatch(/\\ud|\p{Surrogate}|\ufffd/u);
+      }
+    });
   });
 
   it('hostile packets, errors and seeds stay text', async () => {

@@ -1,5 +1,5 @@
 /** The tiles and the chart of a page. Both come from the counters of the first run. */
-import { readFileSync } from 'node:fs';
+import { existsSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
 import { prepareScenario } from '../../../../src/api/inputs.ts';
@@ -139,7 +139,7 @@ it('a work queue claims that each job reaches one worker', () => {
     lines.map((line) => JSON.stringify(line)),
   );
   const checked = checkHistory(recording, parseClaims(['guarantees.to=one']));
-  expect(tilesOfLog({ ...checked, skippedChecks: [] })[2]).toMatchObject({
+  expect(tilesOfLog({ ...checked, partlyChecked: [] })[2]).toMatchObject({
     status: 'weaker',
     text: expect.stringContaining('only for one worker'),
   });
@@ -188,8 +188,18 @@ describe('the page of a log', () => {
     expect(await pageOfLog(deliveries('m0', 1))).not.toContain('A chart of the run');
     const sent = { time: 2, event: 'broadcast', node: 'a', message: 'm1' };
     const page = await pageOfLog([...deliveries('m0', 1), sent, ...deliveries('m1', 42)], '--unfinished');
-    expect(page).toContain('2 deliveries; median 40ms');
-    expect(page).not.toContain('median 0');
+    expect(page).toContain('2 deliveries; half within 40ms');
+    expect(page).not.toContain('half within 0');
+  });
+
+  it.each([
+    [[{ event: 'broadcast', node: 'a', message: 'm1' }, ...deliveries('m1', 1)], 'line 1 of chat.jsonl has no `time`'],
+    [
+      [...deliveries('m1', 1), { time: 2, event: 'broadcast', node: 'a', message: 'm1' }],
+      'no delivery has a later time',
+    ],
+  ])('says why it has no chart', async (lines, reason) => {
+    expect(await pageOfLog(lines)).toContain(`There is no chart, because ${reason}`);
   });
 
   it('does not say that a delivery has met the deadline if a fault has delayed it', async () => {
@@ -202,5 +212,33 @@ describe('the page of a log', () => {
     ];
     const page = await pageOfLog(lines, '--set', 'deadlines.delivery=1s');
     expect(page).toContain('<b>on time</b>within 1s, unless a fault delays it');
+  });
+});
+
+describe('after an error in the input', () => {
+  const reports = ['failures/report.html', 'failures/report.json', 'failures/junit.xml'];
+  const log = ['broadcast', 'delivered'].map((event) => JSON.stringify({ event, node: 'a', message: 'm1' })).join('\n');
+
+  it.each([
+    ['run chat.yaml -r html,json,junit', reports],
+    ['explore chat.yaml --seeds 1 -w 0 -r html,json,junit', reports],
+    ['explore chat.yaml --seeds 1 -w 0 --shard 1/2', ['failures/report-1-of-2.json']],
+    ['replay chat.yaml --html run.html', ['run.html']],
+    ['check chat.jsonl --html log.html', ['log.html']],
+  ])('no report of an earlier %s stays', async (command, files) => {
+    const inputs = { 'chat.yaml': scenario, 'chat.jsonl': log };
+    const folder = temporaryFolder(inputs);
+    const existing = () => files.filter((file) => existsSync(join(folder, file)));
+    await tuttiIn(folder, command.split(' '));
+    expect(existing()).toEqual(files);
+    for (const file of Object.keys(inputs)) writeFileSync(join(folder, file), 'wrong: true\n');
+    expect((await tuttiIn(folder, command.split(' '))).code).toBe(2);
+    expect(existing()).toEqual([]);
+  });
+
+  it("a user's file with the name of a report stays", async () => {
+    const folder = temporaryFolder({ 'report.json': '{ "wrong": true }', 'report.html': '<!doctype html>\n<p>Mine' });
+    expect((await tuttiIn(folder, ['run', 'report.json', '-r', 'html,json', '-o', '.'])).code).toBe(2);
+    expect(['report.json', 'report.html'].map((file) => existsSync(join(folder, file)))).toEqual([true, true]);
   });
 });

@@ -17,7 +17,7 @@ describe('Histogram', () => {
     expect(histogram.max).toBe(123_457);
   });
 
-  it('gives every quantile from above, by at most a sixteenth', async () => {
+  it('gives every quantile rounded up to two significant digits, or the maximum', async () => {
     const values = fc.array(fc.oneof(fc.nat(40), fc.nat(1e6), fc.nat(2 ** 31 - 1)), { minLength: 1 });
     await fc.assert(
       fc.property(values, fc.integer({ min: 1, max: 1_000_000 }), (all, ppm) => {
@@ -25,8 +25,8 @@ describe('Histogram', () => {
         for (const value of all) histogram.add(value);
         const sorted = [...all].sort((a, b) => a - b);
         const exact = sorted[Math.ceil((sorted.length * ppm) / 1_000_000) - 1] as number;
-        expect(histogram.quantile(ppm)).toBeGreaterThanOrEqual(exact);
-        expect(histogram.quantile(ppm)).toBeLessThanOrEqual(exact + exact / 16);
+        const unit = 10 ** Math.max(0, String(exact).length - 2);
+        expect(histogram.quantile(ppm)).toBe(Math.min(Math.ceil(exact / unit) * unit, histogram.max));
       }),
     );
   });

@@ -48,24 +48,26 @@ describe('the busiest node', () => {
 });
 
 describe('the load of a tier with a capacity', () => {
-  const gatewayLoads = (loads: TierLoads, endUs: number) => loads.measure(endUs).series.tiers[0]!.values;
+  /** By second, in a run whose steps are an eighth of a second. */
+  const gatewayLoads = (loads: TierLoads, endUs: number) =>
+    loads.measure(endUs).series.tiers[0]!.values.filter((_, step) => step % 8 === 0);
 
-  it('has a fan-out in the time that the fan-out takes', () => {
+  it('has a fan-out in the seconds that the fan-out takes', () => {
     const { loads, work } = watched();
-    work(1, 100_000, 200);
-    expect(gatewayLoads(loads, 400_000)).toEqual([200_000, 1_000_000, 400_000, 0]);
+    work(1, 800_000, 1_600);
+    expect(gatewayLoads(loads, 3_500_000)).toEqual([200_000, 1_000_000, 400_000, 0]);
   });
 
   it('lacks the work that a crash has cancelled, or that the run has not reached', () => {
     const { loads, queueOf, work } = watched();
     work(1, 0, 5_000);
-    queueOf(1).cancel(150_000);
-    queueOf(1).cancel(300_000);
-    work(1, 375_000, 5_000);
-    expect(gatewayLoads(loads, 400_000)).toEqual([1_000_000, 200_000, 0, 200_000]);
+    queueOf(1).cancel(1_200_000);
+    queueOf(1).cancel(2_400_000);
+    work(1, 3_000_000, 5_000);
+    expect(gatewayLoads(loads, 3_200_000)).toEqual([1_000_000, 200_000, 0, 200_000]);
   });
 
-  it('is the busiest window of any node in each step, in runs of any length', async () => {
+  it('is the busiest second of any node in each step, and its peak is that of the busiest node', async () => {
     const burst = fc.record({ id: fc.constantFrom(1, 2), gapMs: fc.nat(1_500), units: fc.nat(1_500) });
     await fc.assert(
       fc.property(fc.array(burst, { maxLength: 30 }), fc.nat(600_000), (bursts, idleMs) => {
@@ -79,19 +81,17 @@ describe('the load of a tier with a capacity', () => {
           work(id, nowMs * 1_000, units);
         }
         const endMs = nowMs + idleMs;
-        const { stepUs, windowUs, tiers } = loads.measure(endMs * 1_000).series;
-        const expected = Array.from({ length: Math.floor((endMs * 1_000) / stepUs) + 1 }, () => 0);
-        for (const ofNode of busyMs) {
-          const byWindow = new Map<number, number>();
-          for (const ms of [...ofNode].filter((each) => each < endMs)) {
-            const window = Math.floor((ms * 1_000) / windowUs);
-            byWindow.set(window, (byWindow.get(window) ?? 0) + 1_000);
-            const step = Math.floor((ms * 1_000) / stepUs);
-            expected[step] = Math.max(expected[step]!, (byWindow.get(window)! * 1_000_000) / windowUs);
-          }
-        }
-        expect(tiers[0]!.values).toEqual(expected);
-        expect(windowUs).toBe(stepUs < secondUs ? 125_000 : secondUs);
+        const { series, busiestNode } = loads.measure(endMs * 1_000);
+        const stepMs = series.stepUs / 1_000;
+        const bySecond = Array.from({ length: Math.floor(endMs / 1_000) + 1 }, () => [0, 0]);
+        for (const [node, ofNode] of busyMs.entries())
+          for (const ms of ofNode) if (ms < endMs) bySecond[Math.floor(ms / 1_000)]![node]! += 1_000;
+        const expected = Array.from({ length: Math.floor(endMs / stepMs) + 1 }, (_, step) => {
+          const seconds = bySecond.slice(Math.floor((step * stepMs) / 1_000), Math.ceil(((step + 1) * stepMs) / 1_000));
+          return Math.max(...seconds.flat());
+        });
+        expect(series.tiers[0]!.values).toEqual(expected);
+        expect(busiestNode?.busyPpm).toBe(Math.max(...expected));
       }),
       { numRuns: 50 },
     );

@@ -40,7 +40,7 @@ describe('a duration', () => {
     [null, 'expected a duration, found nothing'],
     [[], 'expected a duration, found a list'],
     ['2401h', '"2401h" is more than 100d, the limit'],
-    [`${'9'.repeat(400)}s`, `"${'9'.repeat(40)}…" is more than 100d, the limit`],
+    [`${'9'.repeat(400)}s`, `"${'9'.repeat(39)}…" is more than 100d, the limit`],
   ])('cannot be %j', (text, problem) => {
     expect(readQuantity(duration, text)).toMatchObject({ problem });
   });
