@@ -72,6 +72,7 @@ const exemptions: readonly Exemption[] = [
   exempt('src/scenario/schema.ts', 'Object.entries', 'lists keys in the order of the schema'),
   exempt('src/scenario/case-data.ts', 'Object.entries', 'prints keys in the order in which it lists them'),
   exempt('src/run/setup/run-setup.ts', 'Object.keys', 'asks whether a name is that of a tier'),
+  exempt('src/base/cut.ts', 'Intl', 'finds the ends of characters for display, with a fixed locale'),
   exempt('src/base/shell.ts', 'globalThis', 'quotes commands for the shell of the real machine'),
   exempt('src/scenario/start-date.ts', 'Date', 'converts a stated date in UTC, and reads no clock'),
   exempt('src/scenario/checks.ts', 'Object.values', 'asks whether any argument of a command names a room'),

@@ -31,10 +31,10 @@ export function overviewMarkup({ tiles, chart, note }: Overview, heading?: Marku
 /** A longer list is folded, so that it does not push the results off the screen. */
 const maxUnfoldedFaults = 12;
 
-/** A tooltip needs a mouse. Above a finding, the list is folded, because the block has the faults that matter. */
+/** A tooltip needs a mouse. A finding needs no list, because its block has the faults. */
 function faultListOf({ faults, findingUs }: ChartData): Markup | undefined {
-  if (faults.length === 0) return undefined;
-  const isOpen = findingUs === undefined && faults.length <= maxUnfoldedFaults;
+  if (faults.length === 0 || findingUs !== undefined) return undefined;
+  const isOpen = faults.length <= maxUnfoldedFaults;
   const items = faults.map((band) => markup`<li>${bandText(band)}</li>`);
   return markup`<details class="fault-list"${isOpen && ' open'}><summary>Faults in the chart</summary><ul>${items}</ul></details>`;
 }

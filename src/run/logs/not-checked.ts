@@ -100,6 +100,16 @@ export function findNotChecked(
       noOrder,
       'ordered',
     ],
+    ...gapsOfTimes(recording, guarantees, checked),
+  ];
+  return gaps.flatMap(([isMissing, what, why, ...weakens]) =>
+    isMissing ? { text: `whether ${what}: ${why}`, weakens } : [],
+  );
+}
+
+function gapsOfTimes(recording: Recording, { order }: Guarantees, { rooms }: Checked): readonly Gap[] {
+  const hasSeveralFiles = recording.files.length > 1;
+  return [
     [
       recording.hasTimes && recording.firstUntimedSeq !== undefined && recording.countOf('fault') > 0,
       'the system recovers in time after a fault',
@@ -109,15 +119,12 @@ export function findNotChecked(
     [hasSeveralFiles && order.includes('real-time'), 'messages keep real-time order', noOrder, 'ordered'],
     ...gapsOfSorting(recording),
     [
-      !hasSeveralFiles && order.includes('real-time') && checked.rooms.some(hasUnacknowledgedEcho),
+      !hasSeveralFiles && order.includes('real-time') && rooms.some(hasUnacknowledgedEcho),
       "messages keep real-time order after a sender's own delivery",
       'it may be a local echo, so log `acknowledged`',
       'ordered',
     ],
   ];
-  return gaps.flatMap(([isMissing, what, why, ...weakens]) =>
-    isMissing ? { text: `whether ${what}: ${why}`, weakens } : [],
-  );
 }
 
 function gapsOfSorting(recording: Recording): readonly Gap[] {

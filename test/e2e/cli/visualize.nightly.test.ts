@@ -11,7 +11,7 @@ import {
   writeFileSync,
 } from 'node:fs';
 import { tmpdir } from 'node:os';
-import { basename, dirname, join, resolve } from 'node:path';
+import { dirname, join, resolve } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { type Browser, chromium } from 'playwright-core';
 import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vitest';
@@ -432,8 +432,8 @@ operations: [{ at: 100ms, client: c1, broadcast: general }, { at: 200ms, client:
     });
 
     it('a diagram gives the size of a packet once', async () => {
-      const scenario = withMutant(lostPush, 'no-gap-repair');
-      const { page, pane } = await openReport('size', `replay ${basename(scenario)} --set network.wire=encoded`);
+      const files = { 'sizes.yaml': `protocol: newsfeed\n${gatewayCrash}` };
+      const { page, pane } = await openReport('sizes', 'replay sizes.yaml', files);
       await page.getByLabel('Events').selectOption('all');
       expect(await pane('Diagram').textContent()).toMatch(/\d+ bytes/);
       expect(await pane('Diagram').textContent()).not.toMatch(/bytes \d+ bytes/);

@@ -67,8 +67,8 @@ it.each(['key', 'token=', 'token:[', 'token:"a",', '"auth",', ' pw:a', 'cookie:'
 
 it('masks a value that an excerpt has cut, but no key', () => {
   const key = { name: 'not-delivered' };
-  expect(masked(secrets, { key, notes: ['hunter, hunter… a://b:cd…'] })).toEqual({
+  expect(masked(secrets, { key, notes: ['hunter, hunter… a://b:cd… …nter22, …nter2'] })).toEqual({
     key,
-    notes: ['hunter, ******… a://b:**…'],
+    notes: ['hunter, ******… a://b:**… …******, …nter2'],
   });
 });
