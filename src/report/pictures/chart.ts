@@ -99,7 +99,7 @@ function descriptionOf({ latency, faults }: ChartData): string {
 
 function timeAxisOf({ latency, load, faults, findingUs = 0, endUs: runEndUs }: ChartData, width: number): TimeAxis {
   const left = 108;
-  const right = width - 14;
+  const right = width - 20;
   const endUs = Math.max(1_000, runEndUs);
   const sendsUs = latency.points.map(({ sentUs }) => sentUs + latency.stepUs);
   const faultsUs = faults.map(({ startUs }) => startUs).filter((atUs) => sendsUs.length === 0 || atUs < findingUs);
@@ -127,7 +127,7 @@ function latencyOf({ latency, deadlineUs }: ChartData, axis: TimeAxis, top: numb
   const { points, stepUs } = latency;
   const { left, right } = axis;
   if (points.length === 0)
-    return text(left + 8, (top + bottom) / 2, 'No message of the workload was delivered.', 'faint');
+    return text(right / 2, (top + bottom) / 2, 'No message of the workload was delivered.', 'faint', 'middle');
   const valuesUs = [...points.flatMap(({ latencyUs }) => [latencyUs.p50, latencyUs.max]), deadlineUs ?? []].flat();
   const { y, ticksUs } = latencyScaleOf(valuesUs, top, bottom);
   const grid = ticksUs.map(
@@ -242,10 +242,10 @@ function findingLineOf(at: number, top: number, bottom: number): Markup {
   return markup`<path class="noticed" d="M${at} ${top - 2}V${bottom}" stroke="${light('violation')}" stroke-width="2"/>\n`;
 }
 
-/** The cross stands above the line, unless the chart is too narrow for that. */
+/** The cross stands above the line. The label is short enough to fit on one side of it, even on a phone. */
 function findingLabelOf(at: number, { right }: TimeAxis, top: number): Markup {
-  const words = 'tutti notices the finding';
+  const words = 'finding noticed';
   const width = `✗ ${words}`.length * letterWidth;
   if (at + width < right) return text(at - 5, top - 5, `✗ ${words}`, 'violation');
-  return text(Math.max(width, at + 5), top - 5, `${words} ✗`, 'violation', 'end');
+  return text(at + 5, top - 5, `${words} ✗`, 'violation', 'end');
 }

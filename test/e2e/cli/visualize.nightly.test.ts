@@ -414,7 +414,7 @@ operations: [{ at: 100ms, client: c1, broadcast: general }, { at: 200ms, client:
       const sizes = '--set topology.gateways=1 --set topology.clients=500 --set topology.capacity.gateway=500';
       const { page, chart } = await openReport('late', `run large-room ${sizes}`);
       const boxOf = async (text: string) => (await chart.getByText(text).boundingBox())!;
-      const [finding, deadline] = [await boxOf('tutti notices'), await boxOf('deadline without faults')];
+      const [finding, deadline] = [await boxOf('finding noticed'), await boxOf('deadline without faults')];
       expect(finding.y + finding.height).toBeLessThanOrEqual(deadline.y);
       const frame = (await page.locator('.charts').boundingBox())!;
       for (const { x, width } of [finding, deadline])
