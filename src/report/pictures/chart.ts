@@ -41,7 +41,7 @@ interface TimeAxis {
 
 const boldLetterWidth = 7.4;
 /** The chart of a finding is lower, so that its block begins on the first screen. */
-const latencyHeights = { pass: 190, finding: 90 };
+const latencyHeights = { pass: 190, finding: 83 };
 const tierHeight = 30;
 const maxFaultRows = 5;
 const minLoadSteps = 4;
