@@ -2,8 +2,10 @@
  * Derives one tile for each of the four guarantees, and a fifth for the deadline. A tile says that a guarantee holds
  * only if the system claims it in full and the runs have tested it.
  */
+
 import { describeKey } from '../checker/index.ts';
 import { type Check, messageChecks } from '../checker/messages/checks.ts';
+import type { FindingKey } from '../contract/finding-key.ts';
 import { type Guarantees, guaranteeValues, withoutImpliedClaims } from '../contract/guarantees.ts';
 import { type Finding, isCoverageGap, type Judgement } from '../judge/verdict.ts';
 import type { CheckResult } from '../run/logs/check.ts';
@@ -71,9 +73,9 @@ export function tilesOfLog(checked: CheckResult): readonly Tile[] {
 
 function allTilesOf(checked: Checked): readonly Tile[] {
   return names.map((name): Tile => {
-    const finding = firstFindingOf(name, checked);
-    if (finding !== undefined) {
-      const text = `${describeKey(finding.key)}${finding.waiver === null ? '' : ' (waived)'}`;
+    const { finding, key = finding?.key } = firstFindingOf(name, checked);
+    if (finding !== undefined && key !== undefined) {
+      const text = `${describeKey(key)}${finding.waiver === null ? '' : ' (waived)'}`;
       return { name, status: 'violated', text, finding };
     }
     if (!isClaimed(name, checked))
@@ -92,16 +94,19 @@ function tileOfProperty(property: string): string {
 
 /**
  * Returns the first finding that violates the guarantee `name`. One finding can violate several guarantees but is filed
- * under only one, so the result may be filed under another guarantee.
+ * under only one, so the result may be filed under another guarantee. `key` then says how this one is violated.
  */
-function firstFindingOf(name: TileName, { findings, failedChecks }: Checked): Finding | undefined {
+function firstFindingOf(
+  name: TileName,
+  { findings, failedChecks }: Checked,
+): { readonly finding: Finding | undefined; readonly key?: FindingKey } {
   const inOrder = findings.toSorted((one, other) => one.event - other.event);
   const own = inOrder.find(({ property }) => tileOfProperty(property) === name);
   const failed = failedChecks
     .flatMap((check) => checks.get(check) ?? [])
     .find(({ property }) => tileOfProperty(property) === name);
-  if (own !== undefined || failed === undefined) return own;
-  return inOrder.find(({ kind }) => kind === failed.kind) ?? inOrder.at(-1);
+  if (own !== undefined || failed?.kind === undefined) return { finding: own };
+  return { finding: inOrder.find(({ kind }) => kind === failed.kind) ?? inOrder.at(-1), key: { name: failed.kind } };
 }
 
 function isClaimed(name: TileName, { guarantees: { order, delivery, persisted }, punctuality }: Checked): boolean {

@@ -14,6 +14,7 @@ import { Recording } from '../../../../src/run/logs/recording.ts';
 import { parseClaims } from '../../../../src/scenario/claims.ts';
 import { caseOfSeed } from '../../../../src/search/load/generated.ts';
 import { countersOf } from '../../../../src/search/totals/of-run.ts';
+import { findingOf } from '../../../support/exploration-results.ts';
 import { tuttiIn } from '../../../support/scenario-folder.ts';
 import { temporaryFolder } from '../../../support/temporary-folder.ts';
 
@@ -143,6 +144,13 @@ it('a work queue claims that each job reaches one worker', () => {
     status: 'weaker',
     text: expect.stringContaining('only for one worker'),
   });
+});
+
+it("a tile that another tile's finding violates says how", () => {
+  const checked = checkHistory(new Recording(), parseClaims([]));
+  const findings = [{ ...findingOf('not-durable'), nodeNames: [], remedy: null, at: null, lines: [] }];
+  const [ordered] = tilesOfLog({ ...checked, findings, failedChecks: ['total-order'] });
+  expect(ordered).toMatchObject({ status: 'violated', text: 'messages are out of order' });
 });
 
 describe('without a finding', () => {
