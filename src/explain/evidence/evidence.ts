@@ -23,6 +23,7 @@ import { printedLinesOf } from './printed.ts';
 import { headingOf, heldLineOf, inColumns, type Race, raceOf } from './race.ts';
 import { isDuringRace, raceCandidatesOf } from './race-rows.ts';
 import { type Candidate, type Scope, scopeOf, Tier } from './scope.ts';
+import { screenLines } from './screens.ts';
 import { sentencesOf } from './sentences.ts';
 import { connectionEventsOf, exchangesOf, mentionsAfterFocus, mentionsOf } from './traffic.ts';
 
@@ -176,6 +177,7 @@ function raceStepsOf(scope: Scope, paths: Paths, race: Race): readonly RankedSte
       race,
       ofPaths.map(({ index }) => index),
     ),
+    { tier: Tier.decisive, lines: screenLines(scope, scope.target).slice(-2) },
     ...faultsOf(scope),
     ...printed,
   ]);

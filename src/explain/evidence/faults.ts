@@ -6,7 +6,7 @@ import { hasWrongClocks } from '../../scenario/fault-classes.ts';
 import { formatDuration } from '../../scenario/index.ts';
 import { isPacketEntry, operationOf, sidesOf } from '../../simulator/index.ts';
 import { endOfHoldUs } from '../graph/operations.ts';
-import { beginsFault, endOfFault, isLeave, nounOfFault } from '../rows/faults.ts';
+import { beginsFault, endOfFault, isExit, isLeave, nounOfFault } from '../rows/faults.ts';
 import type { Line } from '../rows/lines.ts';
 import { shapeOf } from '../trace/contrast.ts';
 import { aroundFocus, type Candidate, candidates, linesWhere, type Scope, Tier } from './scope.ts';
@@ -60,17 +60,18 @@ export function faultsOf(scope: Scope): readonly Candidate[] {
     const sinceEndUs = graph.timeOf(startIndex) - graph.timeOf(endOfFault(graph, index) ?? index);
     const distanceUs = Math.max(0, sinceEndUs, graph.timeOf(index) - graph.timeOf(focusIndex));
     const kind = nounOfFault(entry) ?? `${entry.node} ${entry.what === 'exit-reason' ? shapeOf(entry.detail) : ''}`;
-    return { index, kind, isOfPacket, isNear, distanceUs };
+    return { index, kind, isOfPacket, isNear, distanceUs, isInjected: !isExit(entry) };
   });
   placed.sort((one, other) => Number(other.isNear) - Number(one.isNear) || one.distanceUs - other.distanceUs);
   const kinds = groupBy(placed, ({ kind }) => kind);
-  const further = placed.filter((fault) => kinds.every(([first]) => first !== fault));
+  // The exits of a crash loop are all alike.
+  const further = placed.filter((fault) => fault.isInjected && kinds.every(([first]) => first !== fault));
   const eligible = placed.length <= maxRows ? further : further.filter(({ isNear }) => isNear);
   const main = eligible.slice(0, Math.max(0, maxRows - kinds.length));
   const others = further.filter((fault) => !main.includes(fault));
   const firsts = kinds.map((same) => {
-    const [{ index, kind }] = same;
-    return { index, count: others.some((fault) => fault.kind === kind) ? same.length : 1 };
+    const [{ index }, ...rest] = same;
+    return { index, count: rest.every((fault) => main.includes(fault)) ? 1 : same.length };
   });
   const spare = others.filter(({ isOfPacket, isNear }) => isNear || !isOfPacket).slice(0, maxRows);
   const tierOfSpare = spare.length === others.length ? Tier.decisive : Tier.far;

@@ -77,7 +77,7 @@ function anonymousTextOf(graph: HopGraph, { index, path: { id } }: PathStep): st
   if (graph.at(index).what === 'receive') return 'receives that packet';
   const { text } = describeEntry(graph, index, [id]);
   return text.replace(
-    new RegExp(`^(delivers|applies|reads|shows|is asked to send) ${id}(?![\\w-])(?: again)?`),
+    new RegExp(`^(delivers|applies|reads|shows|is asked to send) ${id}(?![\\w-]|, \\S+-\\d)(?: again)?`),
     '$1 it',
   );
 }

@@ -12,7 +12,7 @@ export const Tier = {
   path: 0,
   /** The losses of the message from files and states, and the main steps of a race. */
   decisive: 1,
-  /** The requests of the target, with their answers. */
+  /** One request of each shape, with its answer: of the target, and on the hop that the message never made. */
   request: 2,
   printed: 3,
   /** The other events that name the message. */
@@ -47,7 +47,7 @@ export interface Scope extends Subject {
   readonly nodes: readonly NodeId[];
   /** The links of the paths. A `near` one is at or after the focus. */
   readonly links: readonly { readonly ends: readonly [NodeId, NodeId]; readonly isNear: boolean }[];
-  /** The first link of the earlier message that the missing one has not taken. */
+  /** The hop that the message never made: its unread write, or else the next link of the earlier message. */
   readonly missingLink: readonly NodeId[] | undefined;
   /** From this entry on, the sender has no more part in the finding, unless it is the target. */
   readonly acknowledgedIndex: number;
@@ -75,7 +75,8 @@ export function scopeOf(
     );
   });
   const ends = [target, ...finding.nodes.slice(0, 2), ...steps.flatMap(({ from, to }) => [from, to])];
-  const absent = paths.rows.find(({ absence, left }) => absence !== undefined && left?.kind === 'write')?.left;
+  const next = paths.rows.find(({ absence, left }) => absence !== undefined && left?.kind === 'write')?.left;
+  const absent = isMissing && lastStep !== undefined && isUnread(lastStep) ? lastStep : next;
   const focusIndex = focus?.index ?? defaultFocus;
   const outcomeIndex = path && isAcknowledged(graph, path) ? graph.outcomes.get(path.id) : undefined;
   return {

@@ -13,7 +13,7 @@ import { type Line, linesAt } from '../rows/lines.ts';
 import { describeLoss, describeWrites, joinedTextOf } from '../rows/writes.ts';
 import { isStall } from '../subject.ts';
 import { shapeOf } from '../trace/contrast.ts';
-import { commandsOf, promptUs } from '../trace/transfer-text.ts';
+import { commandsOf, isHeartbeat, promptUs } from '../trace/transfer-text.ts';
 import type { Transfer } from '../trace/transfers.ts';
 import { aroundFocus, type Candidate, nearestOf, type Scope, Tier } from './scope.ts';
 
@@ -68,8 +68,14 @@ export function mentionsOf(scope: Scope): readonly Candidate[] {
       }),
     }));
   });
+  // On a connection that also pushes messages, the next write may be about another one.
+  const isAnsweredWithId = (hop: Transfer) =>
+    answerTo(graph, hop).some(({ ids }) => ids.some((id) => followed.includes(id)));
   const ofPaths = hops
     .filter(({ index }) => shown.has(index))
+    .filter(
+      (hop) => !scope.hasTable || answerTo(graph, hop).every(({ ids }) => ids.length === 0) || isAnsweredWithId(hop),
+    )
     .map((hop) => answerLines(scope, hop).map((line) => withRequest(scope, line, hop)));
   const causes = hops.filter(({ index }) => shown.has(index)).map((hop) => requestLines(scope, hop));
   return [...[...ofPaths, ...causes].map((lines) => ({ tier: Tier.message, lines })), ...ofOthers];
@@ -111,7 +117,7 @@ export function mentionsAfterFocus(scope: Scope): readonly Candidate[] {
 
 /** The other requests with their answers, and the writes that no request has caused. */
 export function exchangesOf(scope: Scope): readonly Candidate[] {
-  const { graph, target, followed, shown, startIndex } = scope;
+  const { graph, target, followed, shown, startIndex, missingLink } = scope;
   const tierAt = ({ from, to, index }: Transfer) => tierOfLink(scope, from, to, index);
   const linkOf = ({ from, to }: Transfer) => `${from} ${to}`;
   const links = new Set(graph.transfers.filter((write) => tierAt(write) !== undefined).map(linkOf));
@@ -132,12 +138,19 @@ export function exchangesOf(scope: Scope): readonly Candidate[] {
     const chosen = carriesMessage(graph, same[0])
       ? otherMessagesOf(scope, eligible)
       : groupBy(eligible, (request) => shapeOfAnswer(scope, request)).flatMap((alike) => occurrencesOf(scope, alike));
+    const [before, after] = aroundFocus(
+      scope,
+      chosen.map(({ write }) => write).sort((one, other) => one.index - other.index),
+    );
     return chosen.map(({ write, isExtra, ...repeats }) => {
       const hasMessage = carriesMessage(graph, write);
       const earlier = hasMessage ? undefined : same[same.indexOf(write) - 1];
       const isCurrent = write.index >= startIndex || inputs.size === 0 || inputs.has(write.connection);
-      const isOfTarget = graph.isAt(write.from, target) && write.isRequest && !hasMessage && isCurrent;
-      const tier = isExtra ? undefined : isOfTarget ? Tier.request : tierAt(write);
+      const isRequest = write.isRequest && !hasMessage && !isHeartbeat(graph, write);
+      const isOfTarget = isRequest && graph.isAt(write.from, target) && isCurrent;
+      const isAtStop = isRequest && missingLink?.every((node) => node === write.from || node === write.to);
+      const isMain = (isOfTarget || isAtStop) && write === (after ?? before);
+      const tier = isMain ? Tier.request : isExtra ? undefined : tierAt(write);
       const remark = isOfTarget && isUnanswered(scope, write) ? 'without an answer' : undefined;
       return { tier: tier ?? Tier.far, lines: exchangeOf(scope, write, { earlier, remark, ...repeats }) };
     });
@@ -258,8 +271,12 @@ function answersIn({ graph }: Scope, writes: readonly Transfer[]): ReadonlySet<T
 /** So many characters of a command with a message name that command. The rest varies with the number of messages. */
 const commandLength = 24;
 
+/** A longer write may begin anywhere in the text of a message. */
+const maxShapedBytes = 4_096;
+
 function shapeOfWrite({ graph }: Scope, write: Transfer): string {
   if (!(write.content instanceof Uint8Array)) return `${write.content.kind} ${write.ids.length > 0}`;
+  if (write.content.length > maxShapedBytes) return 'a part of long texts';
   const shapes = commandsOf(graph, write).map(({ text }) => {
     const hasMessage = write.ids.some((id) => text.includes(id));
     return shapeOf(text).slice(0, hasMessage ? commandLength : undefined);

@@ -104,15 +104,15 @@ describe('what else happened', () => {
     expect(factsAfter([uploaded('c1-2'), inOneEvent], finding)).toMatch(/^c1 receives progress/m);
   });
 
-  it('has the exits of a crash loop, and the input before its first exit', () => {
+  it('has one row for a crash loop, and the input before its first exit', () => {
     const exit: Entry[] = [
       { what: 'exit-reason', detail: 'bad JSON' },
       { what: 'crash', name: 'exit' },
       { what: 'boot' },
     ];
     const facts = factsAfter([sender.asks('{"say":'), exit, exit, exit], stuck);
-    expectInOrder(facts, /^c1 → server \{"say":/, /^! server ends with bad JSON/);
-    expect(facts.match(/^!/gm)).toHaveLength(3);
+    expectInOrder(facts, /^c1 → server \{"say":/, /^! server ends with bad JSON.*of 3/);
+    expect(facts.match(/^!/gm)).toHaveLength(1);
   });
 
   it('has a successful exit only if it comes after the first message', () => {
