@@ -15,19 +15,17 @@ const longMask = /\*{4,}/g;
 /** A UUID, a hash or a session id. */
 const randomId = /(?<![\w-])(?=[\w-]*\d)(?=[\w-]*[a-z])[\w-]{20,}/gi;
 
-/** One decoded protocol message. Its text is a printable line, in which each broadcast's text is replaced by its id. */
-export type Command = Omit<Decoded, 'wholeText'>;
-
 interface Messages {
   readonly messages: ReadonlyMap<MessageId, Message>;
 }
 
-const commands = new WeakMap<Transfer, readonly Command[]>();
+const commands = new WeakMap<Transfer, readonly Decoded[]>();
 
 /** A read counts as prompt within this time after the write. A longer delay indicates a fault or backpressure. */
 export const promptUs = 200_000;
 
-export function commandsOf(graph: Messages, transfer: Transfer): readonly Command[] {
+/** The text of each protocol message is a printable line here, in which each broadcast's text is replaced by its id. */
+export function commandsOf(graph: Messages, transfer: Transfer): readonly Decoded[] {
   const { content, ids } = transfer;
   return getOrCreate(commands, transfer, () => {
     if (!(content instanceof Uint8Array)) return [{ text: describePacket(content) }];
@@ -36,7 +34,7 @@ export function commandsOf(graph: Messages, transfer: Transfer): readonly Comman
       .flatMap((message) => (message.isPlain && transfer.isRequest ? splitRequests(graph, ids, message.text) : message))
       .map((message) => {
         const text = [...new Set(ids)]
-          .reduce((rest, id) => withoutBody(rest, id, graph), toLine(message.wholeText ?? message.text, maxBytes))
+          .reduce((rest, id) => withoutBody(rest, id, graph), toLine(message.text, maxBytes))
           .replace(longMask, '***')
           .replace(randomId, (token) =>
             ids.some((id) => token.includes(id))

@@ -6,8 +6,6 @@ import { printable } from '../../../base/escape.ts';
 export interface Decoded {
   /** Empty for a message that should not be shown. */
   readonly text: string;
-  /** Set if `text` leaves out the end of a statement, so that its parameters fit into one line of a trace. */
-  readonly wholeText?: string;
   /** Whether the protocol defines this message as a heartbeat, or as the answer to one. */
   readonly isHeartbeat?: boolean;
   /** Whether these are bytes that no protocol has decoded. */
@@ -73,11 +71,6 @@ export function startOf(bytes: string): string {
 export function toLine(text: string, maxLength: number): string {
   const line = printable(Buffer.from(startOf(text), 'latin1').toString());
   return shorten(line.replace(/ +/g, ' ').trim(), maxLength);
-}
-
-/** Like `toLine`, but the result is Latin-1 again, as a part of a decoder's text must be. */
-export function abbreviate(text: string, maxLength: number): string {
-  return latin1Of(Buffer.from(toLine(text, maxLength)));
 }
 
 export function latin1Of({ buffer, byteOffset, length }: Uint8Array): string {

@@ -1,4 +1,4 @@
-/** The requests of Kafka, and the error codes in their responses: https://kafka.apache.org/protocol */
+/** The requests of Kafka, and the error codes in some responses: https://kafka.apache.org/protocol */
 import { integerAt, type Protocol, textOrSize, varintAt } from './decoder.ts';
 
 /** The request names, indexed by API key. */
@@ -16,46 +16,15 @@ const requests = `Produce Fetch ListOffsets Metadata LeaderAndIsr StopReplica Up
   AssignReplicasToDirs ListConfigResources DescribeTopicPartitions ShareGroupHeartbeat ShareGroupDescribe ShareFetch
   ShareAcknowledge`.split(/\s+/);
 
-/** The names of the error codes from 1 on. Higher codes are shown as numbers. */
-const errors = `OFFSET_OUT_OF_RANGE CORRUPT_MESSAGE UNKNOWN_TOPIC_OR_PARTITION INVALID_FETCH_SIZE LEADER_NOT_AVAILABLE
-  NOT_LEADER_OR_FOLLOWER REQUEST_TIMED_OUT BROKER_NOT_AVAILABLE REPLICA_NOT_AVAILABLE MESSAGE_TOO_LARGE
-  STALE_CONTROLLER_EPOCH OFFSET_METADATA_TOO_LARGE NETWORK_EXCEPTION COORDINATOR_LOAD_IN_PROGRESS
-  COORDINATOR_NOT_AVAILABLE NOT_COORDINATOR INVALID_TOPIC_EXCEPTION RECORD_LIST_TOO_LARGE NOT_ENOUGH_REPLICAS
-  NOT_ENOUGH_REPLICAS_AFTER_APPEND INVALID_REQUIRED_ACKS ILLEGAL_GENERATION INCONSISTENT_GROUP_PROTOCOL INVALID_GROUP_ID
-  UNKNOWN_MEMBER_ID INVALID_SESSION_TIMEOUT REBALANCE_IN_PROGRESS INVALID_COMMIT_OFFSET_SIZE TOPIC_AUTHORIZATION_FAILED
-  GROUP_AUTHORIZATION_FAILED CLUSTER_AUTHORIZATION_FAILED INVALID_TIMESTAMP UNSUPPORTED_SASL_MECHANISM
-  ILLEGAL_SASL_STATE UNSUPPORTED_VERSION TOPIC_ALREADY_EXISTS INVALID_PARTITIONS INVALID_REPLICATION_FACTOR
-  INVALID_REPLICA_ASSIGNMENT INVALID_CONFIG NOT_CONTROLLER INVALID_REQUEST UNSUPPORTED_FOR_MESSAGE_FORMAT
-  POLICY_VIOLATION OUT_OF_ORDER_SEQUENCE_NUMBER DUPLICATE_SEQUENCE_NUMBER INVALID_PRODUCER_EPOCH INVALID_TXN_STATE
-  INVALID_PRODUCER_ID_MAPPING INVALID_TRANSACTION_TIMEOUT CONCURRENT_TRANSACTIONS TRANSACTION_COORDINATOR_FENCED
-  TRANSACTIONAL_ID_AUTHORIZATION_FAILED SECURITY_DISABLED OPERATION_NOT_ATTEMPTED KAFKA_STORAGE_ERROR LOG_DIR_NOT_FOUND
-  SASL_AUTHENTICATION_FAILED UNKNOWN_PRODUCER_ID`.split(/\s+/);
-
 /**
  * For each response: the first version with compact lengths and tagged fields, and its fields up to the last error code.
- * A number skips so many bytes, and `[ … ]` is an array of structures. `s` is a string, `b` bytes, and `i` an array of
- * 32-bit integers. `error`, `topic`, `partition` and `offset` are shown. `@3` or `@0-9` gives the versions of a field.
+ * A number skips so many bytes, and `[ … ]` is an array of structures. `s` is a string, and `b` bytes.
+ * `error`, `topic`, `partition` and `offset` are shown. `@3` or `@0-9` gives the versions of a field.
  */
 const responses: Readonly<Record<string, readonly [number, string]>> = {
   Produce: [9, '[ topic@0-12 16@13 [ partition error offset 8@2 8@5 [@8 4 s ] s@8 ] ]'],
   Fetch: [12, '4@1 error@7 4@7 [ s@0-12 16@13 [ 4 error 8 8@4 8@5 [@4 16 ] 4@11 b ] ]'],
-  ListOffsets: [6, '4@2 [ s [ 4 error [@0-0 8 ] 16@1 4@4 ] ]'],
-  Metadata: [9, '4@3 [ 4 s 4 s@1 ] s@2 4@1 [ error s 16@10 1@1 [ error 8 4@7 i i i@5 ] 4@8 ] error@13'],
-  OffsetCommit: [8, '4@3 [ s@0-9 16@10 [ 4 error ] ]'],
-  OffsetFetch: [6, '4@3 [@0-7 s [ 12 4@5 s error ] ] error@2-7 [@8 s [ s@0-9 16@10 [ 16 s error ] ] error ]'],
-  FindCoordinator: [3, '4@1 error@0-3 [@4 s 4 s 4 error s ]'],
-  JoinGroup: [6, '4@2 error'],
   Heartbeat: [4, '4@1 error'],
-  LeaveGroup: [4, '4@1 error [@3 s s error ]'],
-  SyncGroup: [4, '4@1 error'],
-  SaslHandshake: [Number.POSITIVE_INFINITY, 'error'],
-  // The header of this response never has tagged fields.
-  ApiVersions: [Number.POSITIVE_INFINITY, 'error'],
-  InitProducerId: [2, '4 error'],
-  AddOffsetsToTxn: [3, '4 error'],
-  EndTxn: [3, '4 error'],
-  SaslAuthenticate: [2, 'error'],
-  ConsumerGroupHeartbeat: [0, '4 error'],
 };
 
 /** The default of Kafka's `socket.request.max.bytes`. */
@@ -153,14 +122,14 @@ function outcomeOf(message: string, request: Request): readonly string[] {
       }
     } else if (type === 'error') {
       const code = reader.integer(2);
-      if (code > 0) words.push(`error ${errors[code - 1] ?? (code << 16) >> 16}`);
+      if (code > 0) words.push(`error ${(code << 16) >> 16}`);
     } else if (type === 'offset') {
       const offset = reader.integer(8);
       if (!words.at(-1)?.startsWith('error')) words.push(`offset ${offset}`);
     } else if (type === 'topic') topic = textOrSize(reader.sized(2));
     else if (type === 'partition') words.push(`${topic || 'partition'}-${reader.integer(4)}`);
     else if (type === 's' || type === 'b') reader.sized(type === 's' ? 2 : 4);
-    else reader.take(type === 'i' ? 4 * reader.length(4) : Number(type));
+    else reader.take(Number(type));
   };
   reader.skipTaggedFields();
   readStructure(0, true);

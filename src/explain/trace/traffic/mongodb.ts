@@ -19,9 +19,9 @@ const decoder: Decoder = {
     return hasOpcode && length > headerBytes && length <= maxMessageBytes ? length : undefined;
   },
   describe(message, isClient) {
-    const opcode = int32At(message, 12);
-    if (opcode === opcodes.compressed) return { text: 'a compressed MongoDB message' };
-    const fields = fieldsOf(documentOf(opcode, message.slice(headerBytes)));
+    // Drivers use the older opcodes only for their first `hello`.
+    if (int32At(message, 12) !== opcodes.message) return { text: 'a MongoDB message (not decoded)' };
+    const fields = fieldsOf(documentOf(message.slice(headerBytes)));
     if (!isClient) return { text: describeReply(fields) };
     // The first field names the command, and its value is the collection.
     const [[name, value] = ['a MongoDB command']] = fields;
@@ -29,10 +29,8 @@ const decoder: Decoder = {
   },
 };
 
-/** The command or the reply, in BSON. Drivers use the older opcodes only for their first `hello`. */
-function documentOf(opcode: number, body: string): string {
-  if (opcode === opcodes.reply) return body.slice(20);
-  if (opcode === opcodes.query) return body.slice(body.indexOf('\0', 4) + 1 + 8);
+/** The command or the reply, in BSON. */
+function documentOf(body: string): string {
   let sections = body.slice(4);
   while (sections.startsWith(documentSequence)) sections = sections.slice(1 + (int32At(sections, 1) || 0));
   return sections.slice(1);
@@ -42,11 +40,11 @@ function documentOf(opcode: number, body: string): string {
 function describeReply(fields: ReadonlyMap<string, Value>): string {
   const writeError = fieldsOf(fields.get('writeErrors')?.bytes ?? '').get('0');
   const concernError = fields.get('writeConcernError');
-  const messageOf = (error: ReadonlyMap<string, Value>) => stringOf(error.get('errmsg') ?? error.get('$err'));
+  const messageOf = (error: ReadonlyMap<string, Value>) => stringOf(error.get('errmsg'));
   if (writeError !== undefined) return `write error ${messageOf(fieldsOf(writeError.bytes))}`;
   if (concernError !== undefined) return `write concern error ${messageOf(fieldsOf(concernError.bytes))}`;
   const ok = fields.get('ok');
-  if (fields.has('$err') || (ok !== undefined && /^\0+$/.test(ok.bytes))) return `error ${messageOf(fields)}`;
+  if (ok !== undefined && /^\0+$/.test(ok.bytes)) return `error ${messageOf(fields)}`;
   if (fields.has('cursor')) return 'reply with a cursor';
   return ok === undefined ? 'reply' : 'reply ok';
 }

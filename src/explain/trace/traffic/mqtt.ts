@@ -8,16 +8,6 @@ const names =
 
 /** The reason codes from 0x80 on, which are the failures (section 2.4). */
 const firstFailure = 0x80;
-const failures = `unspecified error, malformed packet, protocol error, implementation specific error,
-  unsupported protocol version, client identifier not valid, bad user name or password, not authorized,
-  server unavailable, server busy, banned, server shutting down, bad authentication method, keep alive timeout,
-  session taken over, topic filter invalid, topic name invalid, packet identifier in use, packet identifier not found,
-  receive maximum exceeded, topic alias invalid, packet too large, message rate too high, quota exceeded,
-  administrative action, payload format invalid, retain not supported, QoS not supported, use another server,
-  server moved, shared subscriptions not supported, connection rate exceeded, maximum connect time,
-  subscription identifiers not supported, wildcard subscriptions not supported`.split(/,\s+/);
-/** The return codes of a CONNACK before MQTT 5, as reason codes. */
-const oldReturnCodes = [0, 0x84, 0x85, 0x88, 0x86, 0x87];
 const noMatchingSubscribers = 0x10;
 
 export const mqtt: Protocol = (firstBytes) => {
@@ -49,7 +39,7 @@ function detailsOf(name: string, packet: string, hasProperties: boolean): string
   switch (name) {
     case 'CONNACK': {
       const code = body.charCodeAt(1);
-      if (code !== 0) return `refused: ${reasonOf(oldReturnCodes[code] ?? code)}`;
+      if (code !== 0) return `refused: code ${code}`;
       return body.charCodeAt(0) === 1 ? 'accepted, session present' : 'accepted';
     }
     case 'PUBLISH': {
@@ -73,7 +63,7 @@ function detailsOf(name: string, packet: string, hasProperties: boolean): string
     case 'UNSUBACK':
       return id + refusalsIn(afterProperties(2));
     case 'DISCONNECT':
-      return body.charCodeAt(0) >= firstFailure ? reasonOf(body.charCodeAt(0)) : '';
+      return body.charCodeAt(0) >= firstFailure ? `with error code ${body.charCodeAt(0)}` : '';
     default:
       return '';
   }
@@ -83,11 +73,7 @@ function detailsOf(name: string, packet: string, hasProperties: boolean): string
 function refusalsIn(codes: string): string {
   const failed = Array.from(codes, (code) => code.charCodeAt(0)).filter((code) => code >= firstFailure);
   const share = failed.length < codes.length ? ` ${failed.length} of ${codes.length}` : '';
-  return failed.length === 0 ? '' : ` refused${share}: ${[...new Set(failed)].map(reasonOf).join(', ')}`;
-}
-
-function reasonOf(code: number): string {
-  return failures[code - firstFailure] ?? `code ${code}`;
+  return failed.length === 0 ? '' : ` refused${share}: code ${[...new Set(failed)].join(', ')}`;
 }
 
 function stringAt(body: string, offset: number): string {

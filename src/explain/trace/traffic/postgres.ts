@@ -1,9 +1,8 @@
 /** The messages of Postgres: https://www.postgresql.org/docs/current/protocol-message-formats.html */
-import { abbreviate, type Decoded, integerAt, type Protocol, textOrSize } from './decoder.ts';
+import { type Decoded, integerAt, type Protocol, textOrSize } from './decoder.ts';
 
 const maxMessageBytes = 1 << 30;
 const maxStartupBytes = 10_000;
-const maxStatementCharacters = 50;
 const nullLength = 0xffffffff;
 
 /** The first message of a connection is identified by a numeric code instead of a type letter. */
@@ -67,9 +66,7 @@ export const postgres: Protocol = (firstBytes) => {
       if (startup === 'Startup') return { text: [startup, ...stringsOf(message.slice(8))].join(' ') };
       if (startup !== undefined) return { text: startup };
       if (message.length === 1) return { text: message === 'N' ? 'refuses encryption' : 'accepts encryption' };
-      const text = (isClient ? ofClient : ofServer)[message.charAt(0)]?.(message.slice(5)) ?? '';
-      if (!message.startsWith('P')) return { text };
-      return { text: abbreviate(text, 'Parse '.length + maxStatementCharacters), wholeText: text };
+      return { text: (isClient ? ofClient : ofServer)[message.charAt(0)]?.(message.slice(5)) ?? '' };
     },
   };
 };

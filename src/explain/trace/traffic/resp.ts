@@ -1,5 +1,5 @@
 /** The Redis serialization protocol, versions 2 and 3: https://redis.io/docs/latest/develop/reference/protocol-spec */
-import { abbreviate, type Decoder, maxBytes, type Protocol, textOrSize } from './decoder.ts';
+import { type Decoder, latin1Of, maxBytes, type Protocol, textOrSize, toLine } from './decoder.ts';
 
 /**
  * Each bulk string is truncated to this length, because long Lua scripts and their hashes would hide the arguments
@@ -60,6 +60,6 @@ function readValue(bytes: string, depth: number): Value | undefined {
 /** Binary data is shown as its size, `<12 bytes>`, which gets no quotes. */
 function describeString(type: string, content: string): string {
   if (type === '!') return `error ${content}`;
-  const word = abbreviate(content, maxWordCharacters);
+  const word = latin1Of(Buffer.from(toLine(content, maxWordCharacters)));
   return /^$|^[^<].* /.test(word) ? `"${word}"` : word;
 }
