@@ -24,7 +24,7 @@ export function lastAnswersAndOutput({ node, trace, output }: ProgramSetupError)
   }
   const outputOf = (id: NodeId) => {
     const lines = output.get(id) ?? [];
-    return lines.length === 0 ? [] : [`last output of ${nameOf(graph, id)}:`, ...lines.map((line) => `    ${line}`)];
+    return lines.length === 0 ? [] : [`last output of ${graph.nameOf(id)}:`, ...lines.map((line) => `    ${line}`)];
   };
   return [...new Set(exchanges)]
     .flatMap((each) => (each ? describe(graph, each) : []))
@@ -49,15 +49,10 @@ function lastTargetOf({ entries }: HopGraph, node: NodeId): NodeId | undefined {
 function describe(graph: HopGraph, transfer: Transfer): string {
   const { from, to, connection, index } = transfer;
   const quoted = (each: Transfer) => `"${shorten(textOf(graph, each).trim(), maxTextLength)}"`;
-  if (transfer.isRequest)
-    return `${nameOf(graph, to)} has not answered ${quoted(transfer)} from ${nameOf(graph, from)}`;
+  if (transfer.isRequest) return `${graph.nameOf(to)} has not answered ${quoted(transfer)} from ${graph.nameOf(from)}`;
   const request = graph.transfers.findLast(
     (each) => each.connection === connection && each.isRequest && each.index < index,
   );
   const after = request === undefined ? '' : `, after ${quoted(request)}`;
-  return `last answer of ${nameOf(graph, from)} to ${nameOf(graph, to)}: ${quoted(transfer)}${after}`;
-}
-
-function nameOf({ trace }: HopGraph, node: NodeId): string | undefined {
-  return trace.nodes[node]?.name;
+  return `last answer of ${graph.nameOf(from)} to ${graph.nameOf(to)}: ${quoted(transfer)}${after}`;
 }

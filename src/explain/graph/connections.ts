@@ -5,7 +5,7 @@ import { isPacketEntry, operationOf } from '../../simulator/index.ts';
 import { isTcpPacket } from '../../simulator/network/tcp-packet.ts';
 import { commandsOf, promptUs } from '../trace/transfer-text.ts';
 import type { Transfer } from '../trace/transfers.ts';
-import type { HopGraph } from './hop-graph.ts';
+import { type HopGraph, perGraph } from './hop-graph.ts';
 
 export interface Connection {
   readonly opener: NodeId;
@@ -18,33 +18,31 @@ export interface Connection {
   readonly indices: number[];
 }
 
-const connectionsByGraph = new WeakMap<HopGraph, ReadonlyMap<string | undefined, Connection>>();
-
 /** By id, in the order in which they were opened. */
-export function connectionsOf(graph: HopGraph): ReadonlyMap<string | undefined, Connection> {
-  return getOrCreate(connectionsByGraph, graph, () => {
-    const connections = new Map<string | undefined, Connection>();
-    for (const [index, entry] of graph.entries.entries()) {
-      const { what, name, node, other, detail } = entry;
-      if (what === 'socket' && name === 'connect')
-        connections.set(detail.connection, {
-          opener: node,
-          acceptor: other,
-          openIndex: index,
-          writes: [],
-          indices: [],
-        });
-      else if (what === 'reset' || (what === 'socket' && name !== 'write'))
-        connections.get(detail.connection)?.indices.push(index);
-      else if (isPacketEntry(entry) && what === 'receive' && isTcpPacket(entry.detail))
-        if (['fin', 'rst'].includes(entry.detail.kind)) connections.get(entry.detail.connection)?.indices.push(index);
-    }
-    for (const transfer of graph.transfers) connections.get(transfer.connection)?.writes.push(transfer);
-    return connections;
-  });
-}
+export const connectionsOf = perGraph((graph): ReadonlyMap<string | undefined, Connection> => {
+  const connections = new Map<string | undefined, Connection>();
+  for (const [index, entry] of graph.entries.entries()) {
+    const { what, name, node, other, detail } = entry;
+    if (what === 'socket' && name === 'connect')
+      connections.set(detail.connection, {
+        opener: node,
+        acceptor: other,
+        openIndex: index,
+        writes: [],
+        indices: [],
+      });
+    else if (what === 'reset' || (what === 'socket' && name !== 'write'))
+      connections.get(detail.connection)?.indices.push(index);
+    else if (isPacketEntry(entry) && what === 'receive' && isTcpPacket(entry.detail))
+      if (['fin', 'rst'].includes(entry.detail.kind)) connections.get(entry.detail.connection)?.indices.push(index);
+  }
+  for (const transfer of graph.transfers) connections.get(transfer.connection)?.writes.push(transfer);
+  return connections;
+});
 
-const answersByGraph = new WeakMap<HopGraph, ReadonlyMap<Transfer, readonly Transfer[]>>();
+const answersOf = perGraph(
+  (graph) => new Map([...connectionsOf(graph).values()].flatMap(({ writes }) => [...answersIn(graph, writes)])),
+);
 
 /**
  * Returns the next write of the other side after it has read the request, and those that follow at once
@@ -52,10 +50,7 @@ const answersByGraph = new WeakMap<HopGraph, ReadonlyMap<Transfer, readonly Tran
  * may interleave its requests and answers, so a report prints these writes without calling them the answer.
  */
 export function answerTo(graph: HopGraph, request: Transfer): readonly Transfer[] {
-  const all = getOrCreate(answersByGraph, graph, () => {
-    return new Map([...connectionsOf(graph).values()].flatMap(({ writes }) => [...answersIn(graph, writes)]));
-  });
-  return all.get(request) ?? [];
+  return answersOf(graph).get(request) ?? [];
 }
 
 /** One row shows the writes of an answer, so they must have about the same time. */

@@ -3,7 +3,7 @@ import { getOrCreate } from '../../base/maps.ts';
 import type { MessageId, NodeId } from '../../contract/index.ts';
 import type { EntryOf, LostData, TraceEntry } from '../../simulator/index.ts';
 import { indexOfId } from '../trace/mentions.ts';
-import type { HopGraph } from './hop-graph.ts';
+import { type HopGraph, perGraph } from './hop-graph.ts';
 
 /** A location in a file to which the message was written. */
 export interface Copy {
@@ -23,27 +23,26 @@ export interface Copy {
 
 const maxIdBytes = 40;
 
-const writesByGraph = new WeakMap<HopGraph, ReadonlyMap<MessageId, readonly number[]>>();
+const writesById = perGraph((graph) => {
+  const writes = new Map<MessageId, number[]>();
+  // A writer with a buffer of fixed size may split an id between two writes.
+  const tails = new Map<string, Uint8Array>();
+  for (const [index, entry] of graph.entries.entries()) {
+    if (entry.what !== 'disk' || entry.name !== 'write') continue;
+    const [file, offset, bytes] = entry.diskArguments;
+    if (!(bytes instanceof Uint8Array)) continue;
+    const tail = tails.get(`${entry.node} ${file} ${offset}`);
+    const ofEdge = tail ? graph.idsIn(Buffer.concat([tail, bytes.subarray(0, maxIdBytes)])) : [];
+    const split = ofEdge.filter((each) => !graph.idsIn(tail).includes(each));
+    tails.set(`${entry.node} ${file} ${Number(offset) + bytes.length}`, bytes.subarray(-maxIdBytes));
+    for (const each of new Set([...split, ...graph.idsIn(bytes)])) getOrCreate(writes, each, () => []).push(index);
+  }
+  return writes;
+});
 
 /** Returns the indices of the trace entries in which any node writes the message to a file. */
 export function diskWritesOf(graph: HopGraph, id: MessageId): readonly number[] {
-  const index = () => {
-    const writes = new Map<MessageId, number[]>();
-    // A writer with a buffer of fixed size may split an id between two writes.
-    const tails = new Map<string, Uint8Array>();
-    for (const [index, entry] of graph.entries.entries()) {
-      if (entry.what !== 'disk' || entry.name !== 'write') continue;
-      const [file, offset, bytes] = entry.diskArguments;
-      if (!(bytes instanceof Uint8Array)) continue;
-      const tail = tails.get(`${entry.node} ${file} ${offset}`);
-      const ofEdge = tail ? graph.idsIn(Buffer.concat([tail, bytes.subarray(0, maxIdBytes)])) : [];
-      const split = ofEdge.filter((each) => !graph.idsIn(tail).includes(each));
-      tails.set(`${entry.node} ${file} ${Number(offset) + bytes.length}`, bytes.subarray(-maxIdBytes));
-      for (const each of new Set([...split, ...graph.idsIn(bytes)])) getOrCreate(writes, each, () => []).push(index);
-    }
-    return writes;
-  };
-  return getOrCreate(writesByGraph, graph, index).get(id) ?? [];
+  return writesById(graph).get(id) ?? [];
 }
 
 /** Returns the copies of the message that the node wrote to disk before `endIndex`, oldest first. */

@@ -265,6 +265,12 @@ export function editShownBy({ bytes }: Message, { changes }: MessagePath): Messa
   return changes.find(({ id }) => id === secondWord)?.id;
 }
 
+/** Returns a function that computes its value once for each graph. */
+export function perGraph<Value>(compute: (graph: HopGraph) => Value): (graph: HopGraph) => Value {
+  const values = new WeakMap<HopGraph, Value>();
+  return (graph) => getOrCreate(values, graph, () => compute(graph));
+}
+
 export function endsProcess({ what }: TraceEntry): boolean {
   return what === 'exit-reason' || eventKinds[what].endsProcess;
 }

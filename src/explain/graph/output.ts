@@ -2,7 +2,7 @@
  * Reads what nodes have printed. An error is recognized by the conventions of languages and loggers, such as a
  * traceback or the word `error`, and never by the wording of one product.
  */
-import { printable } from '../../base/escape.ts';
+import { printable, withoutColors } from '../../base/escape.ts';
 import { masked } from '../../base/secrets.ts';
 import type { NodeId } from '../../contract/index.ts';
 import { parseFrame, preferredFrame, type StackFrame } from '../../programs/machine/stack-frames.ts';
@@ -106,14 +106,6 @@ function linesOf(graph: HopGraph, node: NodeId) {
       lines.push({ index: start?.line && nth === 0 ? start.index : index, line: line.slice(0, maxLineLength) });
   }
   // A colour code may have hidden a secret from the masking of the trace.
-  const unhidden = (line: string) =>
-    line.includes(escapeCharacter) ? masked(graph.trace.secrets, withoutColors(line)) : line.trimEnd();
-  return lines.map(({ index, line }) => ({ index, line: unhidden(line) }));
-}
-
-const escapeCharacter = String.fromCharCode(0x1b);
-const colorCode = new RegExp(`${escapeCharacter}\\[[\\d;]*m`, 'g');
-
-function withoutColors(line: string): string {
-  return line.replace(colorCode, '').trimEnd();
+  const unhidden = (line: string) => (line.includes('\x1b') ? masked(graph.trace.secrets, withoutColors(line)) : line);
+  return lines.map(({ index, line }) => ({ index, line: unhidden(line).trimEnd() }));
 }

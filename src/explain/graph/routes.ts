@@ -6,7 +6,7 @@ import { idFinder } from '../trace/mentions.ts';
 import { commandsOf, textOf } from '../trace/transfer-text.ts';
 import type { Transfer } from '../trace/transfers.ts';
 import { writesOf } from './acts.ts';
-import { type HopGraph, isRead, type MessagePath, type ReadHop } from './hop-graph.ts';
+import { type HopGraph, isRead, type MessagePath, perGraph, type ReadHop } from './hop-graph.ts';
 
 /**
  * Returns the packets and socket writes that brought the message to the node, in the order in which the node read them.
@@ -28,8 +28,7 @@ export function textCountIn(graph: HopGraph, path: MessagePath, hop: Transfer): 
   const linkOf = ({ from, to }: Transfer) => `${graph.programOf(from)} ${graph.programOf(to)}`;
   const showsText = (each: MessagePath) =>
     each.hops.some((one) => linkOf(one) === linkOf(hop) && textsIn(each, one)?.length);
-  const links = getOrCreate(linksWithText, graph, () => new Map<string, boolean>());
-  const isVisible = getOrCreate(links, linkOf(hop), () => [...graph.paths.values()].some(showsText));
+  const isVisible = getOrCreate(linksWithText(graph), linkOf(hop), () => [...graph.paths.values()].some(showsText));
   const texts = isVisible && path.changes.every(({ index }) => index > hop.index) ? textsIn(path, hop) : undefined;
   return (texts ?? hop.ids.filter((id) => id === path.id)).length;
 }
@@ -66,7 +65,7 @@ function fieldsOf(graph: HopGraph, { id }: MessagePath, hop: Transfer): readonly
   return parts.map((before) => /([a-z]+)\W*$/i.exec(before.slice(-40))?.[1]);
 }
 
-const linksWithText = new WeakMap<HopGraph, Map<string, boolean>>();
+const linksWithText = perGraph(() => new Map<string, boolean>());
 
 function textsIn({ message }: MessagePath, { content }: Transfer): readonly string[] | undefined {
   const start = /^\S+ \w*(?=[^\w~-])/.exec(Buffer.from(message.bytes).toString());
@@ -116,8 +115,6 @@ export function chainTo(
   return chain;
 }
 
-const blindSpotsByGraph = new WeakMap<HopGraph, ReadonlySet<string>>();
-
 /**
  * Whether tutti would have seen the message if `from` had sent it to `to`. Returns false in these cases:
  * - The trace may lack a hop. In a long run, that includes a write of a program that compresses or splits the id.
@@ -126,12 +123,11 @@ const blindSpotsByGraph = new WeakMap<HopGraph, ReadonlySet<string>>();
  */
 export function isObservable(graph: HopGraph, path: MessagePath, from: NodeId, to: NodeId): boolean {
   if (graph.lacksStartOf(path) || (graph.trace.runsPrograms && !graph.isCompleteFrom(path.sentIndex))) return false;
-  const blindSpots = getOrCreate(blindSpotsByGraph, graph, () => blindSpotsOf(graph));
   const hides = (each: Transfer) => each.isUnreadable && graph.isAt(each.from, from) && graph.isAt(each.to, to);
-  return !blindSpots.has(graph.programOf(to)) && !graph.transfers.some(hides);
+  return !blindSpotsOf(graph).has(graph.programOf(to)) && !graph.transfers.some(hides);
 }
 
-function blindSpotsOf(graph: HopGraph): ReadonlySet<string> {
+const blindSpotsOf = perGraph((graph): ReadonlySet<string> => {
   const programs = new Set<string>();
   for (const { sender, sentIndex, hops, deliveries } of graph.paths.values()) {
     if (!graph.isCompleteFrom(sentIndex)) continue;
@@ -140,7 +136,7 @@ function blindSpotsOf(graph: HopGraph): ReadonlySet<string> {
       if (!reached.has(graph.processOf(node))) programs.add(graph.programOf(node));
   }
   return programs;
-}
+});
 
 /** The first and the last item. */
 export function endsOf<Item>(items: readonly Item[]): readonly Item[] {

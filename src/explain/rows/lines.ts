@@ -8,10 +8,10 @@ import type { TimelineStep } from '../../run/evidence.ts';
 import { unusualCharacters } from '../../run/workload/body.ts';
 import { broadcastOf, type EntryOf, isFault, operationOf } from '../../simulator/index.ts';
 import type { HopGraph } from '../graph/hop-graph.ts';
-import { countBytes, describeEvent, describePacket, fileNameOf } from '../trace/describe.ts';
+import { countBytes, describeEvent, describePacket, fileNameOf, lossPhrases } from '../trace/describe.ts';
 import { describeStateChanges, dropsItem, stateChanges } from '../trace/state-changes.ts';
 import { describeFault, isExit, isLeave, type Phrase, withoutActor } from './faults.ts';
-import { describeWrites, listIds, lossPhrases, maxTextLength } from './writes.ts';
+import { describeWrites, listIds, maxTextLength } from './writes.ts';
 
 /** A trace entry that has been selected for a row. */
 export interface Line {

@@ -1,11 +1,10 @@
 /** Describes socket writes and packets. The text of each message is replaced by its id. */
 import { itemAt, lastOf } from '../../base/lists.ts';
 import type { MessageId } from '../../contract/index.ts';
-import type { EntryOf } from '../../simulator/index.ts';
 import type { HopGraph } from '../graph/hop-graph.ts';
 import { textCountIn } from '../graph/routes.ts';
 import { contrast } from '../trace/contrast.ts';
-import { countBytes } from '../trace/describe.ts';
+import { countBytes, lossPhrases } from '../trace/describe.ts';
 import { textOf } from '../trace/transfer-text.ts';
 import type { Transfer } from '../trace/transfers.ts';
 
@@ -15,17 +14,6 @@ import { packetTextOf } from './packets.ts';
 export const maxTextLength = 140;
 /** A write with more messages gets their count, and less of its text. */
 export const maxListedIds = 3;
-
-export const lossPhrases: Readonly<Record<EntryOf<'lost'>['name'], string>> = {
-  drop: 'dropped by the network',
-  cut: 'lost to a partition',
-  down: 'lost, because the receiver is down',
-  undecodable: "rejected by the receiver's codec",
-  'sender-down': "lost in the sender's crash",
-  unsent: "still queued at the sender's crash",
-  'grey-drop': 'dropped by a grey link',
-  'tail-drop': 'dropped by a full buffer',
-};
 
 /**
  * Describes consecutive writes as one, such as `PUBLISH general c1-2`. Each value that differs in the `earlier` write

@@ -238,16 +238,20 @@ function describeClockChange(change: ClockChange, node: string): string {
   }
 }
 
+export const lossPhrases: Readonly<Record<EntryOf<'lost'>['name'], string>> = {
+  drop: 'dropped by the network',
+  cut: 'lost to a partition',
+  down: 'lost, because the receiver is down',
+  undecodable: "rejected by the receiver's codec",
+  'sender-down': "lost in the sender's crash",
+  unsent: "still queued at the sender's crash",
+  'grey-drop': 'dropped by a grey link',
+  'tail-drop': 'dropped by a full buffer',
+};
+
 function describeLoss({ name, detail }: EntryOf<'lost'>, from: string, to: string): string {
-  const packet = `${describePacket(detail)} from ${from}`;
-  if (name === 'drop') return `the network loses ${packet} to ${to}`;
-  if (name === 'cut') return `${packet} is lost to a partition on its way to ${to}`;
-  if (name === 'sender-down') return `${packet} to ${to} is lost, because its sender has crashed`;
-  if (name === 'unsent') return `${packet} to ${to} is lost, because it was still queued at its sender's crash`;
-  if (name === 'undecodable') return `${packet} is lost, because the codec of ${to} rejects it`;
-  if (name === 'grey-drop') return `the grey link loses ${packet} to ${to}`;
-  if (name === 'tail-drop') return `${packet} is dropped, because the buffer of the link to ${to} is full`;
-  return `${packet} is lost, because ${to} is down`;
+  const packet = `${describePacket(detail)} from ${from} to ${to}`;
+  return name === 'drop' ? `the network loses ${packet}` : `${packet} is ${lossPhrases[name]}`;
 }
 
 function firstLine(output: string): string {

@@ -75,6 +75,7 @@ export function transfersOf(
   const openers = new Map<string, NodeId>();
   const streams = new Map<string, Stream>();
   const packets = new Map<string, Map<AnyPacket, Transfer>>();
+  const conversations = new Map<string, Conversation>();
   let previousStream: Stream | undefined;
 
   const add = (index: number, content: Transfer['content'], connection?: string): Transfer => {
@@ -114,7 +115,8 @@ export function transfersOf(
     return idsIn(Buffer.concat(edges)).some((id) => !idsIn(edges).includes(id) && !ids.includes(id));
   };
 
-  const onSocketCall = (index: number, { name, node, other, event, detail }: EntryOf<'socket'>) => {
+  const onSocketCall = (index: number, entry: EntryOf<'socket'>) => {
+    const { name, node, other, event, detail } = entry;
     const { connection } = detail;
     if (name === 'connect') openers.set(connection, node);
     if (name !== 'read' && name !== 'write') return;
@@ -124,13 +126,16 @@ export function transfersOf(
     previousStream = stream;
     if (name === 'read') return read(stream, index, detail.length - (detail.untracedLength ?? 0));
     const { bytes = detail.bytes, isUnreadable = false, isIncomplete = false } = plainWrites.get(index) ?? {};
+    if (entry.opening !== undefined) conversations.set(connection, Conversation.after(entry.opening, node, other));
     const last = stream.writes.at(-1);
     const end = (last?.end ?? 0) + detail.bytes.length;
     if (last !== undefined && (last.isIncomplete || continues(last, bytes, event, isInRow))) {
       extend(stream, { bytes, isIncomplete, end }, idsIn);
     } else {
       const transfer = add(index, bytes, connection);
-      stream.writes.push({ transfer, parts: [bytes], plainLength: bytes.length, isIncomplete, end });
+      const parts = [bytes];
+      transfer.decode = getOrCreate(conversations, connection, () => new Conversation()).add(node, () => lastOf(parts));
+      stream.writes.push({ transfer, parts, plainLength: bytes.length, isIncomplete, end });
     }
     lastOf(stream.writes).transfer.isUnreadable ||= isUnreadable;
   };
@@ -140,21 +145,6 @@ export function transfersOf(
     else if (isPacketEntry(entry) && !isTcpPacket(entry.detail)) onPacket(index, entry);
   }
   for (const write of [...streams.values()].flatMap(({ writes }) => writes)) join(write, idsIn);
-  return withDecoders(transfers, entries);
-}
-
-function withDecoders(transfers: readonly Transfer[], entries: readonly TraceEntry[]): readonly Transfer[] {
-  const conversations = new Map<string, Conversation>();
-  let nth = 0;
-  for (const [index, entry] of entries.entries()) {
-    const transfer = transfers[nth]?.index === index ? transfers[nth++] : undefined;
-    if (entry.what !== 'socket' || entry.name !== 'write') continue;
-    const { node, other, opening, detail } = entry;
-    if (opening !== undefined) conversations.set(detail.connection, Conversation.after(opening, node, other));
-    const conversation = getOrCreate(conversations, detail.connection, () => new Conversation());
-    const content = transfer?.content;
-    if (transfer && content instanceof Uint8Array) transfer.decode = conversation.add(node, () => content);
-  }
   return transfers;
 }
 

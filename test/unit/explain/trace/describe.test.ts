@@ -63,11 +63,9 @@ describe('packets and link faults', () => {
     expect(told('disk', 'io', 'sync')).toBe('n1: the disk fails a sync (io)');
     expect(told('straggler', packet)).toBe('the network delays a duplicate of say (n 1) from n1 to n3');
     expect(told('corrupt', packet)).toBe('n1 receives say (n 1) from n3 with bits flipped');
-    expect(told('lost', packet, 'grey-drop')).toBe('the grey link loses say (n 1) from n1 to n3');
-    expect(told('lost', packet, 'tail-drop')).toBe(
-      'say (n 1) from n1 is dropped, because the buffer of the link to n3 is full',
-    );
-    expect(told('lost', packet, 'down')).toBe('say (n 1) from n1 is lost, because n3 is down');
+    expect(told('lost', packet, 'grey-drop')).toBe('say (n 1) from n1 to n3 is dropped by a grey link');
+    expect(told('lost', packet, 'tail-drop')).toBe('say (n 1) from n1 to n3 is dropped by a full buffer');
+    expect(told('lost', packet, 'down')).toBe('say (n 1) from n1 to n3 is lost, because the receiver is down');
   });
 });
 
