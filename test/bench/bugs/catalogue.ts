@@ -2,6 +2,7 @@
 
 import type { FaultClass } from '../../../src/scenario/index.ts';
 import { blind } from './blind.ts';
+import { callbacks } from './callbacks.ts';
 import { checksOf } from './checks.ts';
 import { ordinary } from './ordinary.ts';
 import { unseen } from './unseen.ts';
@@ -330,7 +331,7 @@ const fresh: readonly Bug[] = [
   },
 ];
 
-type Section = 'tuned' | 'unseen' | 'blind';
+type Section = 'tuned' | 'unseen' | 'blind' | 'callbacks';
 
 /**
  * `chaos` is tuned on the bugs under `tuned`. Only the others show how well it generalizes. A group moves to
@@ -340,4 +341,5 @@ export const catalogue: Readonly<Record<Section, Readonly<Record<string, readonl
   tuned: { packages, planted, limits, timers, servers, fresh, changes, pages, ordinary },
   unseen: { unseen },
   blind: { blind },
+  callbacks: { callbacks },
 };

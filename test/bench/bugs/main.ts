@@ -1,6 +1,6 @@
 /**
  * `npm run bugs`: the CPU time that `chaos: everything` needs to find each bug of the catalogue. Progress goes to
- * stderr, and Markdown tables to stdout: one each for tuned, unseen and blind bugs.
+ * stderr, and Markdown tables to stdout: one for each section of the catalogue.
  *
  * Arguments after `--`: names of bugs or groups, `tuned` or `unseen`. `--starts 3` searches from so many places,
  * `--seconds 60` limits each search, `--first 1` is the first seed.
