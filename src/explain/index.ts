@@ -1,6 +1,7 @@
 /** Collects the evidence for a finding from the trace of its run. Nothing here affects a verdict. */
 import type { Finding } from '../judge/verdict.ts';
 import type { Focus } from '../run/focus.ts';
+import { idTester } from '../run/mentions.ts';
 import {
   type FailureReport,
   failureReportOf,
@@ -14,7 +15,6 @@ import { HopGraph } from './graph/hop-graph.ts';
 import { missingIn, missingWithoutFinding, noEvidence } from './missing.ts';
 import { overviewOf } from './overview.ts';
 import { subjectOf } from './subject.ts';
-import { idTester } from './trace/mentions.ts';
 
 /** What the trace of a run with `runEvents` events must have for this finding. */
 export function focusOn(finding: Finding, runEvents: number): Focus {

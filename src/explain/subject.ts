@@ -2,10 +2,10 @@
 import { lastOf } from '../base/lists.ts';
 import type { FindingKind, NodeId, Violation } from '../contract/index.ts';
 import type { Finding } from '../judge/index.ts';
+import { mentions } from '../run/mentions.ts';
 import { isFault, isPacketEntry, operationOf, type TraceEntry } from '../simulator/index.ts';
 import type { HopGraph, MessagePath } from './graph/hop-graph.ts';
 import { earlyEffectIndexOf, isAboutLateCopy, lateSyncIndexOf } from './late-copy.ts';
-import { mentions } from './trace/mentions.ts';
 
 export interface Subject {
   readonly graph: HopGraph;

@@ -60,7 +60,7 @@ const exemptions: readonly Exemption[] = [
     'Object.entries',
     'prints a packet in the order in which its author wrote it',
   ),
-  exempt('src/explain/trace/mentions.ts', 'Object.values', 'asks whether a packet mentions an id anywhere'),
+  exempt('src/run/mentions.ts', 'Object.values', 'asks whether a packet mentions an id anywhere'),
   exempt('src/explain/graph/states.ts', 'Object.values', 'asks whether any list of a state has a message twice'),
   exempt('src/explain/rows/packets.ts', 'Object.entries', 'prints a packet in the order in which its author wrote it'),
   exempt('src/explain/rows/packets.ts', 'Object.values', 'asks whether any field of a record has bytes'),

@@ -1,8 +1,8 @@
 /** A row shows a message by its id. For an altered message, these remarks say which text each write has. */
 import type { Message } from '../../contract/index.ts';
+import { hasText } from '../../run/mentions.ts';
 import { connectionsOf } from '../graph/connections.ts';
 import type { Line } from '../rows/lines.ts';
-import { hasText } from '../trace/mentions.ts';
 import type { Transfer } from '../trace/transfers.ts';
 import { type Paths, stepsIn } from './paths.ts';
 import type { Scope } from './scope.ts';

@@ -1,8 +1,8 @@
 /** Tracks the copies of a message in the files of a node. A compressed or encrypted copy is not recognized. */
 import { getOrCreate } from '../../base/maps.ts';
 import type { MessageId, NodeId } from '../../contract/index.ts';
+import { indexOfId } from '../../run/mentions.ts';
 import type { EntryOf, LostData, TraceEntry } from '../../simulator/index.ts';
-import { indexOfId } from '../trace/mentions.ts';
 import { type HopGraph, perGraph } from './hop-graph.ts';
 
 /** A location in a file to which the message was written. */

@@ -7,10 +7,10 @@
 import { itemAt, partitionPoint } from '../../base/lists.ts';
 import { getOrCreate } from '../../base/maps.ts';
 import type { Message, MessageId, NodeId, RoomId } from '../../contract/index.ts';
+import { idFinder } from '../../run/mentions.ts';
 import type { Trace } from '../../run/trace.ts';
 import { broadcastOf, changeOf, eventKinds, isObservation, type TraceEntry } from '../../simulator/index.ts';
 import { maskedEntries } from '../trace/masked-trace.ts';
-import { idFinder } from '../trace/mentions.ts';
 import { attributeToUsers, processOf } from '../trace/shared-processes.ts';
 import { type Transfer, transfersOf } from '../trace/transfers.ts';
 

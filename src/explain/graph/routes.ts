@@ -2,7 +2,7 @@
 import { itemAt, lastOf } from '../../base/lists.ts';
 import { getOrCreate } from '../../base/maps.ts';
 import type { NodeId } from '../../contract/index.ts';
-import { idFinder } from '../trace/mentions.ts';
+import { idFinder } from '../../run/mentions.ts';
 import { commandsOf, textOf } from '../trace/transfer-text.ts';
 import type { Transfer } from '../trace/transfers.ts';
 import { writesOf } from './acts.ts';

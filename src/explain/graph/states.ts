@@ -1,8 +1,8 @@
 /** Tracks a message in the `state()` of a protocol's node. */
 import { getOrCreate } from '../../base/maps.ts';
 import type { MessageId, NodeId } from '../../contract/index.ts';
+import { mentions } from '../../run/mentions.ts';
 import { eventKinds, isStateRecord, type TraceEntry, unreadState } from '../../simulator/index.ts';
-import { mentions } from '../trace/mentions.ts';
 import { dropsItem, stateChanges } from '../trace/state-changes.ts';
 import type { HopGraph, MessagePath } from './hop-graph.ts';
 

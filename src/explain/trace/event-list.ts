@@ -3,13 +3,13 @@
 import type { NodeId } from '../../contract/index.ts';
 import type { TimelineStep } from '../../run/evidence.ts';
 import { runUnjudged } from '../../run/index.ts';
+import { mentions } from '../../run/mentions.ts';
 import type { RunOptions } from '../../run/options.ts';
 import type { StopPoint } from '../../run/stop-point.ts';
 import type { NameOf } from '../../run/trace.ts';
 import { eventKinds, isFault, sidesOf, type TraceEntry } from '../../simulator/index.ts';
 import { describeEvent } from './describe.ts';
 import { maskedEntries } from './masked-trace.ts';
-import { mentions } from './mentions.ts';
 
 /** When the trace reaches twice this length, its older half is dropped. */
 const keptEntries = 2_000_000;

@@ -6,9 +6,9 @@
 import { groupBy } from '../../base/lists.ts';
 import { getOrCreate } from '../../base/maps.ts';
 import { masked, type Secrets } from '../../base/secrets.ts';
+import { isSegment } from '../../run/mentions.ts';
 import { isObservation, isPacketEntry, type TraceEntry } from '../../simulator/index.ts';
 import { isTcpPacket } from '../../simulator/network/tcp-packet.ts';
-import { isSegment } from './mentions.ts';
 import { Inflater } from './plain/inflater.ts';
 import { decodeStream } from './plain/plain-writes.ts';
 import { segmentFollower } from './traffic/summary.ts';

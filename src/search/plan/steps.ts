@@ -6,8 +6,8 @@
 import { groupBy, itemAt, lastOf, sampleOf } from '../../base/lists.ts';
 import { groupOf } from '../../contract/groups.ts';
 import type { MessageId, NodeId } from '../../contract/index.ts';
-import { mentions } from '../../explain/trace/mentions.ts';
 import type { RunNode } from '../../run/index.ts';
+import { mentions } from '../../run/mentions.ts';
 import { diskOperationOf } from '../../scenario/faults/match-event.ts';
 import { diskEventKinds, type EventPattern, targetOf } from '../../scenario/values/targets.ts';
 import type { TraceEntry } from '../../simulator/index.ts';

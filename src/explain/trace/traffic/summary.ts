@@ -4,9 +4,9 @@
  */
 import { getOrCreate } from '../../../base/maps.ts';
 import type { AnyPacket, NodeId } from '../../../contract/index.ts';
+import { isSegment } from '../../../run/mentions.ts';
 import { isPacketEntry, type TraceEntry } from '../../../simulator/index.ts';
 import { isTcpPacket, type TcpPacket } from '../../../simulator/network/tcp-packet.ts';
-import { isSegment } from '../mentions.ts';
 import { Conversation } from './conversation.ts';
 import { type Decoded, describePlain, latin1Of, toLine } from './decoder.ts';
 

@@ -1,6 +1,7 @@
 /** Describes HTTP/1 messages, WebSocket frames and the events of Socket.IO. `../plain` has their parsers. */
+
+import { frameAt, isCompressed, opcodes, payloadOf } from '../../../base/websocket-frames.ts';
 import { type Head, headOf } from '../plain/http.ts';
-import { frameAt, isCompressed, opcodes, payloadOf } from '../plain/websocket.ts';
 import {
   type Decoded,
   type Decoder,

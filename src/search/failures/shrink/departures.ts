@@ -6,7 +6,7 @@
 
 import { getOrCreate } from '../../../base/maps.ts';
 import type { MessageId, NodeId } from '../../../contract/index.ts';
-import { idFinder, isSegment, mentions } from '../../../explain/trace/mentions.ts';
+import { idFinder, isSegment, mentions } from '../../../run/mentions.ts';
 import type { Case, FaultTime, RecordedOperation } from '../../../scenario/index.ts';
 import { broadcastOf, type TraceEntry } from '../../../simulator/index.ts';
 import { recordedFaultsOf, recordedOperationsOf } from './edit.ts';

@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
-import { makeMessage } from '../../../../src/contract/index.ts';
-import { idFinder, mentions } from '../../../../src/explain/trace/mentions.ts';
+import { makeMessage } from '../../../src/contract/index.ts';
+import { idFinder, mentions } from '../../../src/run/mentions.ts';
 
 it('finds a message in the second of two masked WebSocket frames', () => {
   const mask = [7, 99, 200, 31];

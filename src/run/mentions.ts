@@ -2,11 +2,11 @@
  * Finds a message by its id in packets, files, and observations. In bytes, the id may be escaped as in a form, a URL or
  * JSON, encoded in base64, or masked in a WebSocket frame. A message in compressed or encrypted bytes is not found.
  */
-import { assert } from '../../base/assert.ts';
-import { itemAt } from '../../base/lists.ts';
-import type { AnyPacket, MessageId } from '../../contract/index.ts';
-import { isTcpPacket, type TcpPacket } from '../../simulator/network/tcp-packet.ts';
-import { maskedPayloads } from './plain/websocket.ts';
+import { assert } from '../base/assert.ts';
+import { itemAt } from '../base/lists.ts';
+import { maskedPayloads } from '../base/websocket-frames.ts';
+import type { AnyPacket, MessageId } from '../contract/index.ts';
+import { isTcpPacket, type TcpPacket } from '../simulator/network/tcp-packet.ts';
 
 /**
  * If this pattern matches right after a message id, the id is only a prefix of a longer one, as `c1-1` is of `c1-1.2`.
