@@ -10,6 +10,10 @@
  * | `lock` | such a thread has run an atomic instruction, while a hold waits for one | that thread, like `thread` |
  * | `thread-pool` | Node starts work on another thread | its result |
  * | `timer` | a timer wakes a process that has set it since the arming | that wake-up; any other event still runs the timer |
+ * | `turn` | Node's event loop is about to handle what is ready | the whole process, which then handles all that is ready in that one turn, and stays slow |
+ *
+ * Node runs an immediate right after the input of its turn, so no hold can delay an immediate alone. A second request
+ * gets before it only by joining that turn.
  */
 import type { AnyPacket, NodeId } from '../contract/index.ts';
 import type { EventLog } from './engine/event-log.ts';
@@ -18,7 +22,8 @@ import type { HeldStep, StepKind } from './engine/trace.ts';
 import { isTcpPacket } from './network/tcp-packet.ts';
 
 export interface ProgramStep {
-  readonly kind: StepKind;
+  /** An `immediate` is never held. It says that the node's latest turn has run callbacks of `setImmediate`. */
+  readonly kind: StepKind | 'immediate';
   /** The node that waits for the step. */
   readonly node: NodeId;
   /** The number of the event that has led to the step, such as the sending of its packet. */
@@ -66,6 +71,8 @@ export class Holds {
   endUs = 0;
   /** The nodes that can take a step of the kind `lock`. */
   readonly nodesWithLocks = new Set<NodeId>();
+  /** Whether a listener needs the turns of event loops. */
+  listsTurns = false;
   readonly #queue: EventQueue;
   readonly #log: EventLog;
   readonly #listeners = new Set<StepListener>();
@@ -129,6 +136,12 @@ export class Holds {
     return watching.length > 0;
   }
 
+  /** A turn is a step only while this is true, because each costs a round trip between two threads. */
+  watchesTurns(node: NodeId): boolean {
+    if (this.#armed.length === 0) return this.listsTurns;
+    return this.listsTurns || this.#holdsFor({ kind: 'turn', node, cause: this.#log.event }).length > 0;
+  }
+
   /** Returns for how many microseconds the step is held; mostly 0. */
   onStep(step: ProgramStep): number {
     if (!this.isUsed) return 0;
@@ -151,7 +164,7 @@ export class Holds {
     return this.#armed.filter((hold) => isWaiting(hold) && matches(hold, step));
   }
 
-  #begin({ forUs, onHeld }: ArmedHold, { kind, node, cause, arrival }: ProgramStep): void {
+  #begin({ kind, forUs, onHeld }: ArmedHold, { node, cause, arrival }: ProgramStep): void {
     const log = this.#log;
     const detail: HeldStep = {
       forUs,

@@ -55,10 +55,11 @@ export function raceOf({ graph, finding, followed, target, hasWorked, startIndex
   return undefined;
 }
 
-/** A thread is only slow until it writes, and any event runs a timer that is due. So these holds may end early. */
+/** A thread or an event loop is only slow, and any event runs a timer that is due. So these holds may end early. */
 function releaseIndexOf(graph: HopGraph, operations: Operations, holdIndex: number): number {
   const { name = '', node } = graph.at(holdIndex);
   const endIndex = graph.endOfTime(endOfHoldUs(graph, holdIndex) - 1);
+  if (name === 'turn') return graph.indicesOf(node, holdIndex, endIndex).find((at) => graph.writtenAt(at)) ?? endIndex;
   if (!['thread', 'lock', 'timer'].includes(name)) return endIndex;
   const goesOn = (index: number) => graph.writtenAt(index) && operations.at(index) === operations.at(holdIndex);
   return graph.indicesOf(node, holdIndex, endIndex).find(goesOn) ?? endIndex;

@@ -21,6 +21,9 @@ export interface ClientOperation {
 /** A timer that fires this soon is the end of a task in the thread pool. */
 const maxTaskUs = 10_000;
 
+/** A process may be ahead of its machine's clock by this much, so its hold may end that late. */
+const maxLateTurnUs = 1_000;
+
 export class Operations {
   /** In order of their start. */
   readonly all: ClientOperation[] = [];
@@ -30,6 +33,8 @@ export class Operations {
   readonly #sends = new Map<MessageId | undefined, ClientOperation>();
   /** By node, the hold of a timer or a task that has not been released yet. */
   readonly #heldTimers = new Map<NodeId, number>();
+  /** By node, the end of the latest hold of its event loop. Until then, a turn mixes the work of several operations. */
+  readonly #heldTurnsUs = new Map<NodeId, number>();
   /** The request of each answer. A write counts as an answer if exactly one request has preceded it. */
   readonly #requests = new Map<Transfer, Transfer>();
 
@@ -63,6 +68,8 @@ export class Operations {
     if (graph.entries[index - 1]?.event !== entry.event)
       return entry.what === 'timer' ? this.#ofTimer(entry) : this.#ofEvent(entry.cause);
     const written = graph.writtenAt(index);
+    const isInHeldTurn = entry.atUs <= (this.#heldTurnsUs.get(entry.node) ?? -Infinity) + maxLateTurnUs;
+    if (isInHeldTurn) return written && this.#ofWrite(written, undefined);
     if (written !== undefined) return this.#ofWrite(written, this.at(index - 1));
     const inputs = new Set(graph.readAt(index).map((input) => this.at(input.index)));
     if (inputs.size === 0) return this.at(index - 1);
@@ -90,6 +97,7 @@ export class Operations {
 
   #ofHold({ name, node, cause }: EntryOf<'hold'>, index: number): ClientOperation | undefined {
     if (name === 'timer' || name === 'thread-pool') this.#heldTimers.set(node, index);
+    if (name === 'turn') this.#heldTurnsUs.set(node, endOfHoldUs(this.#graph, index));
     const write = heldWriteOf(this.#graph, index);
     return write === undefined ? this.#ofEvent(cause) : this.at(write.index);
   }

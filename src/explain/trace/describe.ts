@@ -368,6 +368,7 @@ function describeHold({ node, name, detail }: EntryOf<'hold'>, nameOf: (node: No
     lock: `a thread of ${nameOf(node)} is held after an atomic instruction, for up to ${length}`,
     'thread-pool': `a task in the thread pool of ${nameOf(node)} is held for ${length}`,
     timer: `a timer of ${nameOf(node)} is held for up to ${length}`,
+    turn: `the event loop of ${nameOf(node)} is held for up to ${length}`,
   };
   return sentences[name];
 }

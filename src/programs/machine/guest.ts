@@ -75,6 +75,12 @@ export interface ProcessCalls {
   random(name: string): number;
   /** The process starts work in its thread pool. Returns `random(name)`, and for how long a hold delays the result. */
   startWork(name: string): { readonly draw: number; readonly heldUs: number };
+  /** Whether the event loop must call `startTurn` and `recordImmediates` until the next event. */
+  watchesTurns(): boolean;
+  /** The event loop is about to handle what is ready. Returns for how many microseconds a hold stops the process. */
+  startTurn(): number;
+  /** The current turn runs callbacks of `setImmediate`. */
+  recordImmediates(): void;
   /** Standard output or standard error. */
   print(text: string): void;
   /** Like `print`, but only for the trace. It also works while the process is being killed. */

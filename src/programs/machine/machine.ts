@@ -321,6 +321,9 @@ export class ProgramMachine implements Machine<Packet> {
     return {
       random,
       startWork: (name) => ({ draw: random(name), heldUs: this.#host.takeStep('thread-pool') }),
+      watchesTurns: () => this.#host.watchesTurns(),
+      startTurn: () => this.#host.takeStep('turn'),
+      recordImmediates: () => void this.#host.takeStep('immediate'),
       print: (text) => {
         observe.printed(text);
         diagnostics.printed(text, this.#host.nowUs());

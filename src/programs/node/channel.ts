@@ -37,6 +37,7 @@ export type TimedEvent = readonly [
   clocks: ClockReadings,
   closedCount: number,
   preview: SocketPreview | undefined,
+  watchesTurns: boolean,
 ];
 export type Call = [group: keyof ThreadCalls, name: string, ...parameters: unknown[]];
 

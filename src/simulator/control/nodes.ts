@@ -146,8 +146,9 @@ export class NodeControl {
       decidePreemption: (tid: number, draw: (word: number) => number) =>
         this.#services.decisions.decide(base.nextDraw('preemption', `${tid}`), 0, draw),
       passCrashPoint: (effect: EffectKind) => this.#runner.crashPoints.pass(node, effect),
-      takeStep: (kind: StepKind, cause = this.#log.event) =>
+      takeStep: (kind: StepKind | 'immediate', cause = this.#log.event) =>
         this.#services.holds.onStep({ kind, node: node.id, cause }),
+      watchesTurns: () => this.#services.holds.watchesTurns(node.id),
       offerLocks: () => void this.#services.holds.nodesWithLocks.add(node.id),
       watchInstruction: (cause: number) => this.#services.holds.watchInstruction(node.id, cause),
       observerOf: (id: NodeId) => this.#observerOf(this.#node(id)),

@@ -101,7 +101,7 @@ type ProcessEnd = { readonly interruption?: Interruption | undefined } & (
 );
 
 /** What a program can wait for. `holds.ts` describes each. */
-export const stepKinds = ['connection', 'disk', 'thread', 'lock', 'thread-pool', 'timer'] as const;
+export const stepKinds = ['connection', 'disk', 'thread', 'lock', 'thread-pool', 'timer', 'turn'] as const;
 
 export type StepKind = (typeof stepKinds)[number];
 

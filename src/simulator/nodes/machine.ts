@@ -57,7 +57,9 @@ export interface MachineHost<Packet extends AnyPacket = AnyPacket> extends Host<
    * The process takes a step to which the event `cause` has led; default: the current event. Returns for how many
    * microseconds a hold delays the step, which is mostly 0.
    */
-  takeStep(kind: StepKind, cause?: number): number;
+  takeStep(kind: StepKind | 'immediate', cause?: number): number;
+  /** Whether the turns of the process's event loop are steps at present. */
+  watchesTurns(): boolean;
   /** Says that the process has threads whose locks a hold can wait for. */
   offerLocks(): void;
   /** Whether a hold waits for a lock of the request that the event `cause` has read. Call it before each instruction. */

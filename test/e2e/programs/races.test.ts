@@ -45,6 +45,22 @@ it('a race is a finding without a fault, which shrinks to one hold and replays',
   expect((await run('replay', file)).out).toContain('reproduced');
 });
 
+it('a race within one turn of the event loop shrinks to a hold of that turn, and replays', async () => {
+  const { folder, run } = chatWith(
+    `let draft;\n${correct}`.replace(
+      'messages.push(await text(request));',
+      'draft = await text(request); await new Promise(setImmediate); messages.push(draft);',
+    ),
+  );
+  const { out } = await run('explore', '--test', 'races/send-c1/send-c2', '-w', '0');
+  const [, file = ''] = /duplicated without a fault +(\S+)/.exec(out) ?? [];
+  expect(file, out).not.toBe('');
+  const { faults } = JSON.parse(readFileSync(resolve(folder, file), 'utf8')).case;
+  expect(faults).toMatchObject([{ hold: ['server'], 'waits-for': 'turn' }]);
+  const replayed = (await run('replay', file)).out;
+  expect(replayed).toMatch(/when two sends overlap.*┆ the event loop of server is held.*reproduced/s);
+});
+
 it('a race that needs a client without a cursor is found by a fresh join', async () => {
   const { run } = chatWith(
     racy.replace(

@@ -8,7 +8,8 @@ import { defined } from '../../../base/assert.ts';
 import type { MachineEvent } from '../../machine/guest.ts';
 import { exceedsMemory } from '../../machine/memory-limit.ts';
 import { memoryMbOf } from '../channel.ts';
-import { binding, internal, processSpec, replace, simulator, simulatorOneWay } from './system.ts';
+import { delayHeldTurn } from './held-turns.ts';
+import { binding, internal, processSpec, replace, simulator, simulatorOneWay, watchesTurns } from './system.ts';
 import { block, inbox, monotonicUs, spendTime, startUs } from './time.ts';
 import { sampleDueTimer } from './timer-places.ts';
 
@@ -222,6 +223,7 @@ function poll(): void {
     reportTimerDurations();
     block(dueUs);
   }
+  delayHeldTurn(isBusy);
   const due: Task[] = [];
   while (nextTaskDueUs() <= monotonicUs()) due.push(pending.shift().task);
   for (const task of due) runTask(task);
@@ -234,6 +236,7 @@ function poll(): void {
 
 function runImmediates(): void {
   if (timers.immediateInfo[immediateInfoFields.kCount] === 0) return;
+  if (watchesTurns) simulatorOneWay.process.recordImmediates();
   while (!runCatching(processImmediate) && timers.immediateInfo[immediateInfoFields.kHasOutstanding]);
   drainTicks();
 }

@@ -143,6 +143,8 @@ let queuedCallCount = 0;
 
 /** `sockets.closedCount()`, which changes only between events. */
 export let closedCount = 0;
+/** `process.watchesTurns()`, as of the latest event. */
+export let watchesTurns = false;
 /** The preview that came with the latest event. Any call may make it wrong. */
 let preview: SocketPreview | undefined;
 
@@ -213,6 +215,7 @@ export function waitForNextEvent(deadlineUs: number | undefined): TimedEvent {
   const next = exchange({ type: 'waiting', deadlineUs }) as TimedEvent;
   closedCount = next[2];
   preview = next[3];
+  watchesTurns = next[4];
   return next;
 }
 

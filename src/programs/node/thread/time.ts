@@ -62,5 +62,11 @@ function nextEvent(deadlineUs: number): MachineEvent {
 export function spendTime(durationUs: number): void {
   const endUs = nowUs + durationUs;
   if (endUs - machineUs < maxLeadUs) nowUs = endUs;
-  else while (machineUs < endUs) block(endUs);
+  else sleep(durationUs);
+}
+
+/** Like `spendTime`, but the machine always keeps up, so the inbox gets every event of that time. */
+export function sleep(durationUs: number): void {
+  const endUs = nowUs + durationUs;
+  while (machineUs < endUs) block(endUs);
 }

@@ -53,7 +53,8 @@ export class Race {
 
   /** Returns whether all rounds have run. All clients are online afterwards. */
   *run(): Steps<boolean> {
-    const stopListening = this.#context.simulator.holds.listen((step) => this.#onStep(step));
+    const { holds } = this.#context.simulator;
+    const stopListening = holds.listen((step) => this.#onStep(step));
     try {
       yield* this.#plan.backlog > 0 ? this.#joinWithBacklog() : this.#holdEachStep();
       return true;
@@ -62,12 +63,13 @@ export class Race {
       throw error;
     } finally {
       stopListening();
+      holds.listsTurns = false;
       this.#clients.joinAll();
     }
   }
 
   #onStep(step: ProgramStep): void {
-    if (!['timer', 'thread', 'lock'].includes(step.kind)) this.#lastStepUs = this.#nowUs;
+    if (!['timer', 'thread', 'lock', 'turn', 'immediate'].includes(step.kind)) this.#lastStepUs = this.#nowUs;
     if (step.arrival !== undefined) this.#clients.onArrivalFrom(step.arrival.from);
     if (this.#listing !== undefined && isStepSince(this.#listing.event, step)) this.#listing.steps.push(step);
   }
@@ -95,12 +97,16 @@ export class Race {
     yield* this.#watchLocks();
     const steps: ProgramStep[] = [];
     this.#listing = { event: simulator.events, steps };
+    simulator.holds.listsTurns = true;
     const messageId = yield* this.#runAlone(first);
+    simulator.holds.listsTurns = false;
     this.#listing = undefined;
     yield* this.#runAlone(second);
     yield* this.#check();
     const isQueue = scenario.guarantees.to === 'one';
-    return listSteps(steps, { client: this.#clients.nodeOf(first.client), messageId, isQueue }, simulator);
+    const client = this.#clients.nodeOf(first.client);
+    const partner = this.#clients.nodeOf(second.client);
+    return listSteps(steps, { client, partner, messageId, isQueue }, simulator);
   }
 
   /** Locks are steps only while a hold waits for one, so this hold waits for a step that never comes. */

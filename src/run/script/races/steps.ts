@@ -1,10 +1,12 @@
 /** Lists the steps of an operation, and chooses those at which a race test holds it. */
 import { sampleOf } from '../../../base/lists.ts';
-import { latinText } from '../../../contract/bytes/text.ts';
 import { groupOf } from '../../../contract/groups.ts';
 import type { MessageId, NodeId } from '../../../contract/index.ts';
 import type { RacePlan } from '../../../scenario/race.ts';
 import type { ProgramStep, SimNode, Simulator, StepKind } from '../../../simulator/index.ts';
+import { mentions } from '../../mentions.ts';
+import { stepsBeforeCommit } from './commits.ts';
+import { turnsToHold } from './turns.ts';
 
 /** A step as a later round finds it again: the nth of its kind at these nodes. */
 export interface ListedStep {
@@ -16,11 +18,16 @@ export interface ListedStep {
    * of a thread, only the first after such a request counts, because a held thread stays slow at the later ones.
    */
   readonly isWrite: boolean;
+  /** Whether the step opens a window that the sample must not miss: see `commits.ts` and `turns.ts`. */
+  readonly opensWindow?: boolean;
   readonly instructionCount?: number | undefined;
 }
 
 /** A thread may make hundreds of calls for one request, so only this many steps of threads are held. */
 const maxThreadSteps = { writes: 3, others: 8 };
+
+/** A loop of `setImmediate` has any number of turns. */
+const maxTurns = { windows: 3, others: 12 };
 
 /** A round at a lock counts as one more for each `instructionsPerRound` before it. All take at most a minute of CPU time. */
 const maxLockRounds = 320;
@@ -28,6 +35,8 @@ const instructionsPerRound = 4_096;
 
 interface ListedOperation {
   readonly client: NodeId;
+  /** The client of the second operation. */
+  readonly partner: NodeId;
   readonly messageId: MessageId | undefined;
   readonly isQueue: boolean;
 }
@@ -43,19 +52,31 @@ export function listSteps(
   const unanswered = new Set<string>();
   /** The nodes at which the message has arrived, and no thread has taken a step since. */
   const reached = new Set<NodeId>();
-  return steps.flatMap(({ kind, node, arrival, instructionCount }) => {
+  const carriers = new Set(steps.filter(({ arrival }) => messageId && arrival && mentions(arrival.packet, messageId)));
+  const windows = new Set([
+    ...(messageId === undefined ? [] : stepsBeforeCommit(steps, carriers)),
+    ...turnsToHold(steps).filter(({ node }) => servesBoth(node, operation, simulator)),
+  ]);
+  return steps.flatMap((step) => {
+    const { kind, node, arrival, instructionCount } = step;
     const nodes = nodesLike(simulator.node(node), operation, simulator).map(({ name }) => name);
-    if (nodes.length === 0) return [];
+    if (nodes.length === 0 || kind === 'immediate') return [];
     const nth = (counts.get(`${kind} ${nodes}`) ?? 0) + 1;
     counts.set(`${kind} ${nodes}`, nth);
-    if (kind === 'thread') return { kind, nodes, nth, isWrite: reached.delete(node) };
-    if (arrival === undefined) return { kind, nodes, nth, isWrite: kind === 'disk', instructionCount };
+    const listed = { kind, nodes, nth, opensWindow: windows.has(step) };
+    if (kind === 'thread') return { ...listed, isWrite: reached.delete(node) };
+    if (arrival === undefined) return { ...listed, isWrite: kind === 'disk', instructionCount };
     const isAnswer = unanswered.delete(`${arrival.connection} ${node}`);
-    const hasMessage = messageId !== undefined && textOf(arrival.packet).includes(messageId);
+    const hasMessage = carriers.has(step);
     if (hasMessage) unanswered.add(`${arrival.connection} ${arrival.from}`);
     if (hasMessage) reached.add(node);
-    return { kind, nodes, nth, isWrite: hasMessage || isAnswer };
+    return { ...listed, isWrite: hasMessage || isAnswer };
   });
+}
+
+/** Whether both operations may do work in this process. A server or a worker of a queue takes work from anybody. */
+function servesBoth(node: NodeId, { partner, isQueue }: ListedOperation, simulator: Simulator): boolean {
+  return isQueue || simulator.node(node).spec.role !== 'client' || simulator.node(partner).runsOn.id === node;
 }
 
 /**
@@ -69,29 +90,32 @@ function nodesLike(node: SimNode, { client, isQueue }: ListedOperation, simulato
   return simulator.participants.filter(({ spec }) => groupOf(spec) === group);
 }
 
-function textOf(packet: object): string {
-  return 'bytes' in packet && packet.bytes instanceof Uint8Array ? latinText(packet.bytes, 0, packet.bytes.length) : '';
-}
-
 /**
- * The sample has the writes first, and then other steps, each at even distances. The writes of threads come on top, so
- * that they take no place from the other kinds.
+ * The sample has the writes first, and then other steps, each at even distances. The writes of threads and the
+ * windows come on top, so that they take no place from the other steps.
  */
 export function stepsToHold(all: readonly ListedStep[], { sample, steps }: RacePlan): readonly ListedStep[] {
   const ofThreads = all.filter(({ kind }) => kind === 'thread');
-  const rest = all.filter(({ kind }) => kind !== 'thread' && kind !== 'lock');
+  const turns = all.filter(({ kind }) => kind === 'turn');
+  const rest = all.filter(({ kind }) => !['thread', 'lock', 'turn'].includes(kind));
   const writes = sampleOf(rest.filter(isWrite), sample);
-  const sampled = [
+  const sampled = new Set([
     ...writes,
     ...sampleOf(
       rest.filter((step) => !isWrite(step)),
       sample - writes.length,
     ),
     ...ofThreads.filter(isWrite).slice(0, maxThreadSteps.writes),
+    ...rest.filter(opensWindow),
+    ...turns.filter(opensWindow).slice(0, maxTurns.windows),
+  ]);
+  if (steps === 'sample') return [...sampled];
+  const isLeft = (step: ListedStep) => !sampled.has(step);
+  const others = [
+    ...rest.filter(isLeft),
+    ...sampleOf(ofThreads.filter(isLeft), maxThreadSteps.others),
+    ...sampleOf(turns.filter(isLeft), maxTurns.others),
   ];
-  const isLeft = (step: ListedStep) => !sampled.includes(step);
-  const others = [...rest.filter(isLeft), ...sampleOf(ofThreads.filter(isLeft), maxThreadSteps.others)];
-  if (steps === 'sample') return sampled;
   return [...(steps === 'all' ? sampled : []), ...others, ...locksToHold(all)];
 }
 
@@ -106,4 +130,8 @@ function locksToHold(all: readonly ListedStep[]): readonly ListedStep[] {
 
 function isWrite(step: ListedStep): boolean {
   return step.isWrite;
+}
+
+function opensWindow(step: ListedStep): boolean {
+  return step.opensWindow === true;
 }
