@@ -26,6 +26,10 @@ it('keeps the messages of a referenced port until it has a listener', () => {
   expectSameOutput('main.cjs', { files: { 'main.cjs': source } });
 });
 
+it('runs a BroadcastChannel as real Node does', () => {
+  expect(expectSameOutput('channels.cjs', { seeds: [1, 2] }).at(-1)).toBe('unreferenced:while alive');
+});
+
 it('fires later timers after a callback has set and cleared the last one', () => {
   const source = `setTimeout(() => {
       clearTimeout(setTimeout(() => {}, 10));

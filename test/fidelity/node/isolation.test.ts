@@ -32,6 +32,19 @@ it('keeps a hostile program from the real machine, and names call, line and reme
   expect(violation).toContain(`main.cjs:${source.split('\n').findIndex((line) => line.includes('node:cluster')) + 1}:`);
 });
 
+it('keeps a BroadcastChannel within its process', () => {
+  const source = `import { hostname } from 'node:os';
+    import { BroadcastChannel as Imported } from 'node:worker_threads';
+    for (const Channel of [BroadcastChannel, Imported]) {
+      new Channel('shared').onmessage = ({ data }) => console.log(hostname(), 'got', data);
+    }
+    setTimeout(() => new Imported('shared').postMessage(hostname()), 100);
+    setTimeout(() => new BroadcastChannel('other').postMessage(''), 200);`;
+  const scenario = { programs: { main: { run: './main.mjs' }, other: { run: './main.mjs' } } };
+  const { lines } = runAlone(temporaryFolder({ 'main.mjs': source }), 'main.mjs', { scenario });
+  expect(lines.toSorted()).toEqual(['main got main', 'main got main', 'other got other', 'other got other']);
+});
+
 it('leaves the length of stack traces as it was after a refused call', () => {
   const source = `Error.stackTraceLimit = 7;
     try { require('node:cluster').fork() } catch { console.log(Error.stackTraceLimit) }`;

@@ -57,6 +57,7 @@ const pending: { insert(task: PendingTask): void; peek(): PendingTask | undefine
   new PriorityQueue((one: PendingTask, other: PendingTask) => one.dueUs - other.dueUs || one.serial - other.serial);
 let lastTaskSerial = 0;
 const closing: Task[] = [];
+const wakeUps = new Set<Task>();
 const reportedTimersMs = new Set<string>();
 const maxReportedTimers = 100;
 let timersDueUs = Infinity;
@@ -106,6 +107,14 @@ const nextTaskDueUs = (): number => pending.peek()?.dueUs ?? Infinity;
 export function queueWork(name: string, task: Task, extraUs = 0): void {
   const { draw, heldUs } = simulator.process.startWork(name);
   queueTask(task, extraUs + heldUs + minWorkUs + Math.floor(draw * draw * draw * draw * (maxWorkUs - minWorkUs)));
+}
+
+/**
+ * Like `uv_async_send`: calls `callback` once in the next poll phase, and does not keep the process alive. The callback
+ * runs the program's code with `runTask`.
+ */
+export function wakeUp(callback: Task): void {
+  wakeUps.add(callback);
 }
 
 /** Like `queueTask`, in the close phase. */
@@ -210,7 +219,7 @@ function spendBusyTurn(dueUs: number): void {
 
 function poll(): void {
   const dueUs = Math.min(timersDueUs, nextTaskDueUs());
-  const isBusy = inbox.length + closing.length > 0 || hasImmediates() || dueUs <= monotonicUs();
+  const isBusy = inbox.length + closing.length + wakeUps.size > 0 || hasImmediates() || dueUs <= monotonicUs();
   busyTurnCount = isBusy ? busyTurnCount + 1 : 0;
   clockReadCount = 0;
   if (busyTurnCount === maxBusyTurns) {
@@ -227,6 +236,7 @@ function poll(): void {
   const due: Task[] = [];
   while (nextTaskDueUs() <= monotonicUs()) due.push(pending.shift().task);
   for (const task of due) runTask(task);
+  for (const callback of [...wakeUps]) if (wakeUps.delete(callback)) callback();
   // A synchronous call within a listener may add events. They wait for the next turn.
   for (let left = inbox.length; left > 0; left--) {
     const event = defined(inbox.shift(), 'the next event');

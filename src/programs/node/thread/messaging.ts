@@ -1,10 +1,14 @@
-/** `MessageChannel` and `Atomics` within one thread. Programs use them to yield and to sleep. */
-import { keepAlive, queueClose, queueTask, requestRealTurns } from './event-loop.ts';
-import { internal, type NodeInternal, replace } from './system.ts';
+/** `MessageChannel`, `BroadcastChannel` and `Atomics` within one thread. Programs use them to yield and to sleep. */
+import { AsyncResource } from 'node:async_hooks';
+import { defined } from '../../../base/assert.ts';
+import { getOrCreate } from '../../../base/maps.ts';
+import { keepAlive, queueClose, queueTask, requestRealTurns, runTask, wakeUp } from './event-loop.ts';
+import { binding, internal, type NodeInternal, replace } from './system.ts';
 import { spendTime } from './time.ts';
 
 export function installMessagePorts(): void {
   replacePorts();
+  replaceBroadcastChannel();
   replaceWaits();
 }
 
@@ -14,39 +18,71 @@ export function installMessagePorts(): void {
  */
 const turnsToClose = 3;
 
+/** In one turn, a port delivers the messages that it had at first, or this many if further ones arrive. */
+const messagesPerTurn = 1_000;
+
+interface Inbox {
+  readonly messages: { readonly message: unknown }[];
+  /** Listeners run in the asynchronous context in which the port was created. */
+  readonly context: AsyncResource;
+}
+
+/** By open port, in the order of libuv's list of async handles. */
+const inboxes = new Map<NodeInternal, Inbox>();
+
+const isListening = (port: NodeInternal): boolean => port.listenerCount('message') > 0;
+
+/** Like `uv__async_io`: one port delivers all its messages before the next port delivers any. */
+function deliverMessages(): void {
+  for (const [port, inbox] of [...inboxes]) {
+    // Each port moves to the end of the list, so a port that a listener creates follows the listener's own port.
+    inboxes.delete(port);
+    inboxes.set(port, inbox);
+    const { messages, context } = inbox;
+    const hasMessage = () => messages.length > 0 && isListening(port);
+    for (let left = Math.max(messages.length, messagesPerTurn); left > 0 && hasMessage(); left--) {
+      const { message } = defined(messages.shift(), 'the next message');
+      runTask(() => context.runInAsyncScope(() => port.emit('message', message)));
+    }
+    if (hasMessage()) wakeUp(deliverMessages);
+  }
+}
+
 /** The real ports clone and transfer. Each message is taken out at once, before the real loop can deliver it. */
 function replacePorts(): void {
   const { MessagePort, receiveMessageOnPort } = internal('internal/worker/io');
   const { kNewListener } = internal('internal/event_target');
   const { postMessage, close, ref, unref, dispatchEvent, [kNewListener]: onNewListener } = MessagePort.prototype;
-  const listening = new Set<NodeInternal>();
   const closed = new WeakSet<object>();
   const collect = (port: NodeInternal) => {
-    for (let next = receiveMessageOnPort(port); next !== undefined; next = receiveMessageOnPort(port)) {
-      const { message } = next;
-      queueTask(() => port.emit('message', message));
-    }
+    const { messages } = defined(inboxes.get(port), 'the inbox of a port');
+    for (let next = receiveMessageOnPort(port); next !== undefined; next = receiveMessageOnPort(port))
+      messages.push(next);
+    if (messages.length > 0) wakeUp(deliverMessages);
   };
   replace(MessagePort.prototype, {
     postMessage(...args: unknown[]) {
-      postMessage.apply(this, args);
-      for (const port of listening) if (port.listenerCount('message') > 0) collect(port);
+      const isPosted = postMessage.apply(this, args);
+      for (const port of inboxes.keys()) if (isListening(port)) collect(port);
+      return isPosted;
     },
     // Node calls this for the first listener.
     ref() {
       if (closed.has(this)) return;
       ref.call(this);
       keepAlive(this, true);
-      listening.add(this);
     },
     // Node calls this after `ref`, and before `listenerCount` includes the listener.
     [kNewListener](size: number, type: string, ...rest: unknown[]) {
       onNewListener.call(this, size, type, ...rest);
-      if (type === 'message' && listening.has(this)) collect(this);
+      if (type === 'message' && inboxes.has(this)) collect(this);
     },
+    // Node calls this for each new port.
     unref() {
+      if (closed.has(this)) return;
       unref.call(this);
       keepAlive(this, false);
+      getOrCreate(inboxes, this, () => ({ messages: [], context: new AsyncResource('MESSAGEPORT') }));
     },
     close(...args: unknown[]) {
       close.apply(this, args);
@@ -55,12 +91,47 @@ function replacePorts(): void {
     dispatchEvent(event: Event) {
       if (event.type !== 'close') return dispatchEvent.call(this, event);
       closed.add(this);
-      listening.delete(this);
       keepAlive(this, false);
-      queueClose(() => dispatchEvent.call(this, event));
+      queueClose(() => {
+        inboxes.delete(this);
+        dispatchEvent.call(this, event);
+      });
       return true;
     },
   });
+  replaceExports({
+    receiveMessageOnPort(source: NodeInternal) {
+      const port = source?.[symbolOf(source, 'kHandle')] ?? source;
+      return inboxes.get(port)?.messages.shift() ?? receiveMessageOnPort(source);
+    },
+  });
+}
+
+/** Node's channels of one name span all threads, and so all machines. So the real name includes the thread. */
+function replaceBroadcastChannel(): void {
+  const { BroadcastChannel: Real } = internal('internal/worker/io');
+  const { threadId } = binding('worker');
+  const BroadcastChannel = new Proxy(Real, {
+    construct(_real, args, newTarget) {
+      if (args.length === 0) return new Real();
+      const name = `${args[0]}`;
+      const channel: NodeInternal = Reflect.construct(Real, [`${threadId}:${name}`], newTarget);
+      channel[symbolOf(channel, 'kName')] = name;
+      return channel;
+    },
+  });
+  Real.prototype.constructor = BroadcastChannel;
+  replaceExports({ BroadcastChannel });
+  replace(globalThis, { BroadcastChannel });
+}
+
+function replaceExports(exports: Readonly<Record<string, unknown>>): void {
+  for (const id of ['internal/worker/io', 'worker_threads']) replace(internal(id), exports);
+}
+
+/** Finds the key of a field that Node does not export. Returns an unused key if the value lacks that field. */
+function symbolOf(value: unknown, description: string): symbol {
+  return Object.getOwnPropertySymbols(Object(value)).find((key) => key.description === description) ?? Symbol();
 }
 
 interface Waiter {

@@ -4,8 +4,7 @@ const { builtinModules } = require('node:module');
 /** These warn when they load, or need a terminal or a debugger. */
 const skippedModules = /^(_|node:|sys$|punycode$|wasi$|repl$|domain$|inspector|trace_events$)/;
 /** Private keys, and keys that differ in a worker thread. */
-const skippedKeys =
-  /^(_|(constructor|abort|mainModule|std(in|out|err)|arguments|caller|dispatchEvent|BroadcastChannel)$)/;
+const skippedKeys = /^(_|(constructor|abort|mainModule|std(in|out|err)|arguments|caller|dispatchEvent)$)/;
 
 const seen = new Set();
 

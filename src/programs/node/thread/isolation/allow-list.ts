@@ -32,8 +32,8 @@ const allowedFunctions: Readonly<Record<string, ReadonlySet<string>>> = {
   trace_events: words('getEnabledCategories'),
   v8: words(`serialize deserialize Serializer Deserializer DefaultSerializer DefaultDeserializer cachedDataVersionTag
     getHeapStatistics getHeapSpaceStatistics getHeapCodeStatistics setFlagsFromString`),
-  worker_threads: words(`MessageChannel MessagePort receiveMessageOnPort markAsUntransferable isMarkedAsUntransferable
-    markAsUncloneable getEnvironmentData setEnvironmentData`),
+  worker_threads: words(`MessageChannel MessagePort BroadcastChannel receiveMessageOnPort markAsUntransferable
+    isMarkedAsUntransferable markAsUncloneable getEnvironmentData setEnvironmentData`),
 };
 
 const allowedBindings =
@@ -123,8 +123,7 @@ export function restrictModules(): void {
     whenLoaded(id, (exports) => refuseCalls(exports, moduleName, functionsOf(exports).filter(isRefused)));
   }
   refuseCalls(process, 'process', ['execve', '_linkedBinding', '_debugProcess']);
-  // Channels and locks are shared by all threads, and so by all machines.
-  refuseCalls(globalThis, 'worker_threads', ['BroadcastChannel']);
+  // Locks are shared by all threads, and so by all machines.
   whenLoaded('internal/locks', ({ LockManager }) => refuseCalls(LockManager.prototype, 'locks', ['request', 'query']));
   whenLoaded('internal/process/report', ({ report }) => refuseCalls(report, 'process.report', ['writeReport']));
   whenLoaded('vm', (vm) => refuseCalls(vm, 'vm', ['measureMemory']));
