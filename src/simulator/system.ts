@@ -120,12 +120,14 @@ export interface ClientSetup {
   decide(): void;
   /** Runs it, if it is `due` or has `failed`. */
   begin(): void;
+  /** Lets the clients log in, after it has `succeeded`. */
+  release(): void;
 }
 
 export type SetupState =
   | { readonly name: 'undecided' }
   | { readonly name: 'none' }
-  | { readonly name: 'due' | 'running' | 'done'; readonly program: string; readonly node: NodeId }
+  | { readonly name: 'due' | 'running' | 'succeeded' | 'done'; readonly program: string; readonly node: NodeId }
   | { readonly name: 'failed'; readonly program: string; readonly node: NodeId; readonly error: string };
 
 /** A shared volume that had several writers, and therefore no disk faults. */

@@ -204,7 +204,12 @@ export class ProgramMachine implements Machine<Packet> {
    * when a power loss comes.
    */
   endStartup(): void {
-    this.#files.endStartup(this.#options.processSpec.imageRoot !== undefined);
+    if (this.#options.processSpec.imageRoot !== undefined) this.writeBack();
+    this.#files.endStartup();
+  }
+
+  writeBack(): void {
+    this.#files.writeBack();
   }
 
   exec(request: ExecRequest): void {

@@ -57,6 +57,10 @@ export class SharedSetup implements ClientSetup {
     this.#isRequested = false;
   }
 
+  release(): void {
+    if (this.state.name === 'succeeded') this.state = { ...this.state, name: 'done' };
+  }
+
   /** The next request for a process that waits. `start` is the last one. */
   takeRequest(node: NodeId): UserRequest | undefined {
     const { state } = this;
@@ -71,6 +75,6 @@ export class SharedSetup implements ClientSetup {
   onEnd(node: NodeId, { result, error }: { readonly result?: unknown; readonly error?: string | undefined }): void {
     if (this.state.name !== 'running' || this.state.node !== node) return;
     this.#result = result;
-    this.state = error === undefined ? { ...this.state, name: 'done' } : { ...this.state, name: 'failed', error };
+    this.state = error === undefined ? { ...this.state, name: 'succeeded' } : { ...this.state, name: 'failed', error };
   }
 }

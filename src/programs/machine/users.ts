@@ -16,7 +16,7 @@ import type { UserReport, UserRequest } from './user-messages.ts';
 const logins = { count: 10, everyUs: 1_000 };
 
 /** A process that waits for the setup asks for news after these delays, which double. */
-const startPoll = { minUs: 1_000, maxUs: 100_000 };
+const startPoll = { minUs: 1_000, maxUs: 100_000, maxWhileIdleUs: 1_000_000 };
 
 /** A process may handle these requests for all its users, with `user.on`. */
 const kindsOfProcess = ['read', 'command'];
@@ -126,8 +126,8 @@ export class Users {
     const request = this.#setup.takeRequest(this.#host.id);
     if (request !== undefined) this.#deliver(request);
     this.#awaitsStart = request?.kind !== 'start';
-    if (this.#awaitsStart)
-      this.#host.setTimer('start', delayUs, () => this.#awaitStart(Math.min(2 * delayUs, startPoll.maxUs)));
+    const maxUs = this.#setup.state.name === 'succeeded' ? startPoll.maxWhileIdleUs : startPoll.maxUs;
+    if (this.#awaitsStart) this.#host.setTimer('start', delayUs, () => this.#awaitStart(Math.min(2 * delayUs, maxUs)));
   }
 
   #reportOfUser(report: Exclude<UserReport, { type: 'held' | 'page' | 'tab' | 'prepared' }>): void {

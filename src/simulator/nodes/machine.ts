@@ -33,6 +33,8 @@ export interface Machine<Packet extends AnyPacket = AnyPacket> extends Process<P
   requestTabAction?(action: TabAction): void;
   /** Called before the workload and the faults begin, if the run has waited for its programs. */
   endStartup?(): void;
+  /** Makes all changes of files durable, at once and without faults. */
+  writeBack?(): void;
   /** Starts a command beside the process. If the process ends first, the command ends without `onEnd`. */
   exec?(request: ExecRequest): void;
   /** It answers only if the program `isPage`. */

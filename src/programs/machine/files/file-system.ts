@@ -166,9 +166,15 @@ export class FileSystem {
     this.#mounts.releaseHeld();
   }
 
-  /** With `makesDurable`, all changes until now survive a power loss. */
-  endStartup(makesDurable: boolean): void {
-    if (makesDurable) for (const overlay of this.#mounts.overlays) overlay.makeDurable();
+  /** All changes until now survive a power loss, also the stores to mapped memory. */
+  writeBack(): void {
+    for (const overlay of this.#mounts.overlays) {
+      overlay.mappings.collectAllMappedWrites();
+      overlay.makeDurable();
+    }
+  }
+
+  endStartup(): void {
     for (const volume of this.#mounts.volumes) volume.endStartup();
   }
 
