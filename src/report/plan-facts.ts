@@ -37,21 +37,29 @@ function planExtentText(scenario: JudgedScenario): string {
     : ['no plan'];
   const parts = [...ofPlan, ...(randomRuns.count === 0 ? [] : [pluralize(randomRuns.count, 'random run')])];
   const seconds = restSecondsOf(scenario);
-  const rest = seconds === 0 ? '' : `; the rest of the plan would take about ${roughTime(seconds)}`;
+  const known = stages.every((stage) => totals?.[stage]) ? 'plan' : 'smoke tests';
+  const rest = seconds === 0 ? '' : `; the rest of the ${known} would take about ${roughTime(seconds)}`;
   return `${selection === undefined ? '' : 'a selection: '}${parts.join(', ')}${rest}`;
 }
 
 /**
- * Estimates the seconds that the remaining tests would take, from the speed of those that have run. Returns 0 if a run
- * has failed.
+ * Estimates the seconds that the remaining tests of the stages with `totals` would take, from the speed of the tests that
+ * have run. Returns 0 if a run has failed.
  */
 function restSecondsOf({ tests, plan, verdict }: JudgedScenario): number {
   const totals = plan?.totals;
   if (totals === undefined || verdict === 'failed') return 0;
-  const doneUs = tests.reduce((sum, { hasRun, costUs }) => sum + (hasRun ? costUs : 0), 0);
-  const leftUs = stages.reduce((sum, stage) => sum + (totals[stage]?.costUs ?? 0), 0) - doneUs;
+  const done = tests.filter(({ hasRun }) => hasRun);
+  const costUsOf = (some: readonly JudgedTest[]) => some.reduce((sum, { costUs }) => sum + costUs, 0);
+  const leftUsOf = (stage: Stage) => {
+    const { count = 0, costUs = 0 } = totals[stage] ?? {};
+    const own = done.filter((each) => each.stage === stage);
+    // A test's cost includes its share of a run, and a selection makes other runs than the whole plan.
+    return own.length < count ? Math.max(0, costUs - costUsOf(own)) : 0;
+  };
+  const leftUs = stages.reduce((sum, stage) => sum + leftUsOf(stage), 0);
   const spentMs = tests.reduce((sum, { wallMs }) => sum + wallMs, 0);
-  return Math.ceil((leftUs * spentMs) / Math.max(1, doneUs) / 1_000);
+  return Math.ceil((leftUs * spentMs) / Math.max(1, costUsOf(done)) / 1_000);
 }
 
 /** Returns the first test's name and the number of others, such as `hard-texts and 2 more`. */

@@ -183,6 +183,21 @@ describe('the table', () => {
     );
   });
 
+  it.each([
+    // A later stage has no total, and the smoke tests are complete, or cost more in the runs of a selection.
+    [{ count: 1, costUs: 1 }, ''],
+    [{ count: 1, costUs: 5 }, ''],
+    [{ count: 2, costUs: 0 }, ''],
+    [{ count: 2, costUs: 5_000 }, 'the rest of the smoke tests would take about \\d'],
+  ])('estimates the rest only for the stages that it knows: %j', (smoke, rest) => {
+    const states = { 'single-messages': 'passed', 'growing-silences': 'passed' } as const;
+    const plan = { ...planWith(states), totals: { smoke }, selection: ['steps'] };
+    const [, estimate = ''] = linesOf(briefOf(states, [], { plan }), 'Plan')
+      .join()
+      .split('; ');
+    expect(estimate).toMatch(new RegExp(rest === '' ? '^$' : rest));
+  });
+
   it('is no pass until the smoke tests have run, unless the search is a shard', () => {
     const states = { ...calm, 'is-paused/db': 'not run' } as const;
     const selection = { plan: { ...planWith(states), selection: ['is-paused'] } };
