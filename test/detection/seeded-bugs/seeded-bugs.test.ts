@@ -103,6 +103,7 @@ const seededBugs: Readonly<Record<string, SeededBug>> = {
   'before-a-hop': { in: 'loses-power-before-a-hop/front/store', finds: 'lost' },
   'in-a-write': { in: 'loses-power-in-a-write/store', finds: 'lost' },
   'at-the-start': { in: 'reconnects-at-the-start/client', finds: 'not-delivered' },
+  'in-a-cold-start': { in: 'is-down-in-a-cold-start/store', finds: 'lost', shape: 'cached' },
 };
 
 /** Most mistakes occur with the first seed. A few need luck, such as the choice of a connection or of a file. */
@@ -162,6 +163,32 @@ it.each([
   const system = systemOf('plain');
   const tests = system.testsOf('smoke').filter((name) => name.split('/')[0] === generator);
   expect(system.run(tests, { mistake, hasFinalCrash: false }).findings.map((each) => each.kind)).toContain(kind);
+});
+
+it.each([
+  ['cached', 'is-down-in-a-cold-start/store/quiet'],
+  ['reliable-store', 'is-split-off-in-a-cold-start/server/quiet'],
+] as const)(
+  'the smoke tests of the %s system have the cold start %s, which exposes an overwritten room',
+  (shape, test) => {
+    const system = systemOf(shape);
+    expect(system.testsOf('smoke').filter((name) => name.includes('cold-start'))).toEqual([test]);
+    const { findings } = system.run([test], { mistake: 'overwrites-the-room' });
+    expect(findings.map(({ kind }) => kind)).toContain('lost');
+    expect(system.run([test]).verdict).toBe('passed');
+  },
+);
+
+it('the smoke tests restart the servers with an empty log, in the run of the other crashes', () => {
+  const system = systemOf('plain');
+  const test = 'crashes-at-the-start/all-servers';
+  const { plan } = system;
+  const jobOf = (name: string) => plan.smokeEntries.find((entry) => entry.name === name)?.job ?? name;
+  expect(jobOf(test)).toBe(jobOf('crashes/store'));
+  const group = plan.groups.find((names) => names.includes(test))!;
+  const { findings } = system.run(group.slice(0, 1), { mistake: 'needs-a-last-record', hasFinalCrash: false });
+  expect(findings.map(({ kind }) => kind)).toContain('stuck');
+  expect(system.run([test]).verdict).toBe('passed');
 });
 
 it('a removal is followed by an edit of an older message', () => {

@@ -35,15 +35,16 @@ export const forms = {
 
 export type Form = keyof typeof forms;
 
-export const shapes = ['plain', 'virtual-users', 'compacting', 'pairs', 'editable', 'page'] as const;
+export const shapes = ['plain', 'virtual-users', 'compacting', 'pairs', 'editable', 'page', 'cached'] as const;
 
-export type Shape = (typeof shapes)[number];
+export type Shape = (typeof shapes)[number] | 'reliable-store';
 
 function prepare(shape: Shape | Form, mistake?: string) {
-  if (shape === 'editable' || shape === 'page') {
-    const set = mistake === undefined ? [] : [`programs.server.env.MISTAKE=${mistake}`];
-    return prepareScenario(fileOf(`${shape}-chat/tutti.yaml`), { set });
-  }
+  const ofServer = mistake === undefined ? [] : [`programs.server.env.MISTAKE=${mistake}`];
+  if (shape === 'editable' || shape === 'page' || shape === 'cached')
+    return prepareScenario(fileOf(`${shape}-chat/tutti.yaml`), { set: ofServer });
+  if (shape === 'reliable-store')
+    return prepareScenario(fileOf('cached-chat/tutti.yaml'), { set: [...ofServer, 'programs.store.reliable=true'] });
   const programs = mistake === undefined ? [] : ['store', 'front', 'client'];
   const set = [...{ ...chats, ...forms }[shape], ...programs.map((name) => `programs.${name}.env.MISTAKE=${mistake}`)];
   return prepareScenario(fileOf('chat/tutti.yaml'), { set });

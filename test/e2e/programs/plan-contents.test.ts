@@ -13,6 +13,7 @@ import {
   targetsOf,
 } from '../../../src/scenario/index.ts';
 import { printTest, testSchema } from '../../../src/scenario/step-data.ts';
+import { namesIn } from '../../../src/scenario/values/targets.ts';
 import { chaosOf } from '../../../src/search/load/generated.ts';
 import { conditions } from '../../../src/search/plan/generators/conditions.ts';
 import { events } from '../../../src/search/plan/generators/events.ts';
@@ -137,6 +138,17 @@ describe('a plan', () => {
     for (const names of groups) expect(names.findLastIndex((name) => name.includes('-at-the-start'))).toBe(0);
     const [test] = usual.scenarioOf(['crashes-at-the-start/all-servers']).tests;
     expect(test?.phases[0]).toMatchObject({ operations: [], faults: [{ verb: 'crash' }] });
+  });
+
+  it('has a cold start of all clients for each back end, if they may restart', () => {
+    const coldStartsOf = ({ plan }: typeof usual) =>
+      plan.smokeEntries.map(({ name }) => name).filter((name) => name.includes('cold-start'));
+    expect(coldStartsOf(usual)).toEqual(['is-down-in-a-cold-start/db/quiet']);
+    const crashed = faultsOf(usual.scenarioOf(coldStartsOf(usual))).flatMap((rule) =>
+      rule.verb === 'crash' ? namesIn(rule.target) : [],
+    );
+    expect(crashed).toEqual(['c3', 'c1', 'c2', 'db1', 'db2', 'db3']);
+    expect(coldStartsOf(chaosWith({ chaos: ['disconnects', 'deploys', 'network'] }))).toEqual([]);
   });
 
   it('has each condition and each event in its smoke tests, except the delays that the races replace', () => {

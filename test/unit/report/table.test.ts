@@ -188,14 +188,16 @@ describe('the table', () => {
     [{ count: 1, costUs: 1 }, ''],
     [{ count: 1, costUs: 5 }, ''],
     [{ count: 2, costUs: 0 }, ''],
-    [{ count: 2, costUs: 5_000 }, 'the rest of the smoke tests would take about \\d'],
+    [{ count: 2, costUs: 5 }, 'the rest of the smoke tests would take about 8s'],
   ])('estimates the rest only for the stages that it knows: %j', (smoke, rest) => {
     const states = { 'single-messages': 'passed', 'growing-silences': 'passed' } as const;
-    const plan = { ...planWith(states), totals: { smoke }, selection: ['steps'] };
+    const whole = planWith(states);
+    const outcomes = whole.outcomes.map((outcome) => ({ ...outcome, wallMs: 2_000 }));
+    const plan = { ...whole, outcomes, totals: { smoke }, selection: ['steps'] };
     const [, estimate = ''] = linesOf(briefOf(states, [], { plan }), 'Plan')
       .join()
       .split('; ');
-    expect(estimate).toMatch(new RegExp(rest === '' ? '^$' : rest));
+    expect(estimate).toBe(rest);
   });
 
   it('is no pass until the smoke tests have run, unless the search is a shard', () => {

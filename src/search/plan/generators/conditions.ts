@@ -57,7 +57,7 @@ export function splitOff(
   const all = system.servers.map(({ name }) => name);
   const hasReliable = system.profile.nodes.some(({ name, isClient }) => !isClient && !all.includes(name));
   const side = [...nodes, ...system.clients.map(({ name }) => name)];
-  const others = all.filter((name) => name !== target);
+  const others = all.filter((name) => ![target].flat().includes(name));
   const cut = hasReliable && target !== 'it' ? cuts.isolate(side) : cuts.between(target, others);
   script.fault({ verb: 'partition', cut, forUs });
 }
@@ -87,22 +87,33 @@ export const holdsAMessage = defineCondition({
   begin: ({ script }, { target }, forUs) => script.fault({ verb: 'slow-handler', target, forUs }),
 });
 
+export const isDown = defineCondition({
+  name: 'is-down',
+  seededBug: 'a server stops reconnecting to its back end after a few failed attempts',
+  classes: [],
+  stopsNodes: true,
+  subjects(system) {
+    if (system.allows('crashes')) return [...backEnds(system), ...servers(system)];
+    // A deploy stops one server at a time.
+    return system.allows('deploys') ? servers(system) : [];
+  },
+  lengthUs: long,
+  begin({ script, system }, { target }, forUs) {
+    script.fault({ verb: system.allows('crashes') ? 'crash' : 'deploy', target, forUs });
+  },
+});
+
+export const isSplitOff = defineCondition({
+  name: 'is-split-off',
+  seededBug: 'a server that cannot reach the others still acknowledges messages',
+  classes: ['network'],
+  subjects: (system) => servers(system, (node) => canBeSplitOff(node, system)),
+  lengthUs: long,
+  begin: splitOff,
+});
+
 export const conditions = [
-  defineCondition({
-    name: 'is-down',
-    seededBug: 'a server stops reconnecting to its back end after a few failed attempts',
-    classes: [],
-    stopsNodes: true,
-    subjects(system) {
-      if (system.allows('crashes')) return [...backEnds(system), ...servers(system)];
-      // A deploy stops one server at a time.
-      return system.allows('deploys') ? servers(system) : [];
-    },
-    lengthUs: long,
-    begin({ script, system }, { target }, forUs) {
-      script.fault({ verb: system.allows('crashes') ? 'crash' : 'deploy', target, forUs });
-    },
-  }),
+  isDown,
 
   defineCondition({
     name: 'is-away',
@@ -129,14 +140,7 @@ export const conditions = [
     begin: ({ script }, { target }, forUs) => script.fault({ verb: 'pause', target, forUs }),
   }),
 
-  defineCondition({
-    name: 'is-split-off',
-    seededBug: 'a server that cannot reach the others still acknowledges messages',
-    classes: ['network'],
-    subjects: (system) => servers(system, (node) => canBeSplitOff(node, system)),
-    lengthUs: long,
-    begin: splitOff,
-  }),
+  isSplitOff,
 
   defineCondition({
     name: 'disk-stalls',

@@ -268,6 +268,17 @@ export const crashes = defineEvent({
   begin: ({ script }, { target }, forUs) => script.fault({ verb: 'crash', target, forUs }),
 });
 
+export const restarts = defineEvent({
+  name: 'restarts',
+  seededBug: 'a restarted client reuses the sequence numbers of its old messages',
+  classes: ['crashes'],
+  cutsFanOuts: true,
+  stopsNodes: true,
+  subjects: (system) => (system.scenario.model.failures === 'crash-recovery' ? clients(system) : []),
+  lengthUs: outage,
+  begin: ({ script }, { target }, forUs) => script.fault({ verb: 'crash', target, forUs }),
+});
+
 export const events = [
   reconnects,
 
@@ -339,16 +350,7 @@ export const events = [
     begin: ({ script }, { target }, forUs) => script.fault({ verb: 'deploy', target, forUs }),
   }),
 
-  defineEvent({
-    name: 'restarts',
-    seededBug: 'a restarted client reuses the sequence numbers of its old messages',
-    classes: ['crashes'],
-    cutsFanOuts: true,
-    stopsNodes: true,
-    subjects: (system) => (system.scenario.model.failures === 'crash-recovery' ? clients(system) : []),
-    lengthUs: outage,
-    begin: ({ script }, { target }, forUs) => script.fault({ verb: 'crash', target, forUs }),
-  }),
+  restarts,
 
   defineEvent({
     name: 'sync-fails',

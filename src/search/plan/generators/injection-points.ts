@@ -9,6 +9,7 @@ import { cuts, targetOf } from '../../../scenario/values/targets.ts';
 import { timersForFaults } from '../parameters.ts';
 import type { Step } from '../profile.ts';
 import type { Sender, TimedFault } from '../script.ts';
+import { inAColdStart } from './cold-start.ts';
 import { type Context, defineInjectionPoint, type Injection, once, onceIf } from './define.ts';
 import { failoversUs, forceFailovers, reconnects } from './events.ts';
 import { atTheStart, beforeAHop, inAWrite } from './exposures.ts';
@@ -467,4 +468,6 @@ export const injectionPoints = [
   inAWrite,
 
   atTheStart,
+
+  inAColdStart,
 ] as const;

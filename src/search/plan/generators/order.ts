@@ -146,6 +146,10 @@ function firstOf(tests: readonly Test[], smoke: Priority['smoke']): readonly Tes
   if (typeof smoke === 'number') return tests.slice(0, smoke);
   const ofFirstInstances = tests.filter(({ isRepeat }) => !isRepeat);
   if (smoke === 'all') return ofFirstInstances;
+  if (smoke === 'all-at-once') {
+    const ofGroups = tests.filter(({ program }) => program === undefined);
+    return [...ofGroups, ...tests].slice(0, 1);
+  }
   if (smoke === 'basic-steps') return ofFirstInstances.filter(({ isAtBasicStep }) => isAtBasicStep);
   return ofFirstInstances.filter((each) => each === ofFirstInstances.find(({ program }) => program === each.program));
 }

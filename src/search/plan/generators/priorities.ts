@@ -25,11 +25,12 @@ export interface Priority {
    * - a number N: the first N tests;
    * - `all`: every test, except repeats on another instance of a program (`isRepeat`);
    * - `each-program`: the first test for each program;
+   * - `all-at-once`: the first test that hits a group such as all servers, or else the first test;
    * - `basic-steps`: the tests whose fault is triggered by a program's most important sends and disk calls
    *   (`Step.isBasic`).
    * If unset, the row only gives the kind's position among the tests that follow the smoke tests.
    */
-  readonly smoke?: number | 'all' | 'each-program' | 'basic-steps';
+  readonly smoke?: number | 'all' | 'each-program' | 'all-at-once' | 'basic-steps';
   /** The smoke tests also hit each instance whose traffic differs, such as a sequencer among peers. */
   readonly hitsDistinctInstances?: true;
   /** Only tests that hit a program with files can become smoke tests. */
@@ -80,11 +81,14 @@ const firstRound: readonly Priority[] = [
   { kind: 'is-silently-offline-when-idle', smoke: 'each-program' },
 
   { kind: 'crashes', smoke: 'each-program', hitsDistinctInstances: true },
+  { kind: 'crashes-at-the-start', smoke: 'all-at-once' },
+  { kind: 'crashes-at-the-start', smoke: 'all-at-once', needsPages: true },
   { kind: 'restarts', smoke: 'each-program' },
   { kind: 'restarts+changes', smoke: 1 },
   { kind: 'restarts-before-a-hop', smoke: 'all' },
   { kind: 'is-down', smoke: 'each-program' },
   { kind: 'holds-a-message', smoke: 'each-program' },
+  { kind: 'is-down-in-a-cold-start', smoke: 'each-program' },
 
   { kind: 'loses-power', smoke: 'each-program', hitsDistinctInstances: true },
   { kind: 'loses-power-in-a-write', smoke: 'each-program' },
@@ -130,6 +134,7 @@ const secondRound: readonly Priority[] = [
   { kind: 'crashes-at-each-step', smoke: 'basic-steps' },
 
   { kind: 'crashes-before-a-hop', smoke: 'all' },
+  { kind: 'is-split-off-in-a-cold-start', smoke: 'each-program' },
   // For mosquitto-2604: a restart discards the messages that wait for a server that is down.
   { kind: 'is-down+is-deployed', smoke: 1 },
 

@@ -122,14 +122,19 @@ export function mostServers({ servers, peers, failures }: System): readonly Subj
   });
 }
 
-/** Returns one target for the servers whose program no client talks to, if there are at least two such servers. */
-export function backEnds(system: System): readonly Subject[] {
+/** Returns the servers whose program no client talks to, including the `reliable` ones. */
+export function backEndNodes(system: System): readonly ProfiledNode[] {
   const clients = system.profile.nodes.filter(({ isClient }) => isClient);
   const isFront = ({ program }: ProfiledNode) =>
     system.instancesOf(program).some((instance) => clients.some(({ name }) => system.areLinked(name, instance)));
+  return system.profile.nodes.filter((node) => !node.isClient && !isFront(node));
+}
+
+/** Returns one target for the back ends that faults may hit, if there are at least two. */
+export function backEnds(system: System): readonly Subject[] {
   return group(
     'back-ends',
-    system.servers.filter((node) => !isFront(node)),
+    backEndNodes(system).filter(({ isReliable }) => !isReliable),
   );
 }
 

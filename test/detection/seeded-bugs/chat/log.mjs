@@ -70,6 +70,7 @@ export async function recover() {
   if (isNew) await (await replace('/data/created', new Date().toISOString())).close();
   const bytes = isNew ? Buffer.alloc(0) : await readFile(path);
   const messages = decode(has('with-megabytes') ? bytes.subarray(0, 2 ** 21) : bytes);
+  if (has('needs-a-last-record') && !isNew) console.log(`the last message is from ${messages.at(-1).time}`);
   if (has('in-a-write') && !isNew) file = await open(path, 'a');
   else await rewrite(messages, { syncsFile: !has('twice') });
   return messages;
