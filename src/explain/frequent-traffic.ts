@@ -4,11 +4,11 @@ import { shorten } from '../base/cut.ts';
 import { groupBy, lastOf } from '../base/lists.ts';
 import { masked } from '../base/secrets.ts';
 import type { SampledPacket, TrafficSample } from '../run/counters/traffic-sampler.ts';
+import { toLine } from '../wire/decoder.ts';
 import { shapeOf } from './trace/contrast.ts';
 import { Inflater } from './trace/plain/inflater.ts';
 import { decodeStream } from './trace/plain/plain-writes.ts';
 import { Conversation } from './trace/traffic/conversation.ts';
-import { toLine } from './trace/traffic/decoder.ts';
 
 /** Two lines, because a request and its response are equally frequent and both should be shown. */
 const maxLines = 2;

@@ -4,9 +4,9 @@
  */
 import { assert } from '../base/assert.ts';
 import { itemAt } from '../base/lists.ts';
-import { maskedPayloads } from '../base/websocket-frames.ts';
 import type { AnyPacket, MessageId } from '../contract/index.ts';
 import { isTcpPacket, type TcpPacket } from '../simulator/network/tcp-packet.ts';
+import { maskedPayloads } from '../wire/websocket-frames.ts';
 
 /**
  * If this pattern matches right after a message id, the id is only a prefix of a longer one, as `c1-1` is of `c1-1.2`.

@@ -169,6 +169,7 @@ const packages: ReadonlyMap<string, readonly string[]> = new Map([
 /** Folders in which a second scheduler, a clock or an order of keys would make a run depend on more than its seed. */
 const pureFolders = new Set([
   'base',
+  'wire',
   'contract',
   'protocols',
   'simulator',

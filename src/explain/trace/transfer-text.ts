@@ -6,8 +6,8 @@ import { printable } from '../../base/escape.ts';
 import { getOrCreate } from '../../base/maps.ts';
 import type { Message, MessageId } from '../../contract/index.ts';
 import type { Trace } from '../../run/trace.ts';
+import { type Decoded, latin1Of, maxBytes, toLine } from '../../wire/decoder.ts';
 import { describePacket } from './describe.ts';
-import { type Decoded, latin1Of, maxBytes, toLine } from './traffic/decoder.ts';
 import type { Transfer } from './transfers.ts';
 
 /** Matches a masked secret, which is shortened because a masked token would fill the line. */

@@ -10,10 +10,10 @@ import type { AnyPacket, Message, MessageId, NodeId } from '../../contract/index
 import { idFinder } from '../../run/mentions.ts';
 import { type EntryOf, isPacketEntry, type PacketEntry, type TraceEntry } from '../../simulator/index.ts';
 import { isTcpPacket } from '../../simulator/network/tcp-packet.ts';
+import type { Decoded } from '../../wire/decoder.ts';
+import { tlsRecordLength } from '../../wire/tls.ts';
 import { plainWritesOf } from './plain/plain-writes.ts';
 import { Conversation } from './traffic/conversation.ts';
-import type { Decoded } from './traffic/decoder.ts';
-import { tlsRecordLength } from './traffic/tls.ts';
 
 export interface Transfer {
   /** The index of the trace entry that writes or sends the content. */

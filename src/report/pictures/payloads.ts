@@ -1,5 +1,5 @@
 /** Formats the complete payload of an event as text. */
-import { maskedPayloads } from '../../base/websocket-frames.ts';
+import { maskedPayloads } from '../../wire/websocket-frames.ts';
 
 /** The first bytes of WebSocket frames with text or binary data (RFC 6455, 5.2). */
 const dataFrames = [0x01, 0x02, 0x81, 0x82];

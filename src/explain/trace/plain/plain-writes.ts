@@ -6,7 +6,7 @@
 import { groupBy, itemAt, partitionPoint } from '../../../base/lists.ts';
 import type { Secrets } from '../../../base/secrets.ts';
 import type { TraceEntry } from '../../../simulator/index.ts';
-import { tlsRecordLength } from '../traffic/tls.ts';
+import { tlsRecordLength } from '../../../wire/tls.ts';
 import { readHttpMessage } from './http.ts';
 import { Inflater } from './inflater.ts';
 import { type DecodedStream, maskStream } from './masked-stream.ts';

@@ -11,7 +11,7 @@ import {
   isCompressed,
   opcodes,
   payloadOf,
-} from '../../../base/websocket-frames.ts';
+} from '../../../wire/websocket-frames.ts';
 import { noBytes, type Replacement, type Section, type WrittenStream } from './section.ts';
 
 const windowBytes = 32_768;

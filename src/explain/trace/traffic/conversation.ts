@@ -6,16 +6,16 @@ import { getOrCreate } from '../../../base/maps.ts';
 import { Queue } from '../../../base/queue.ts';
 import type { NodeId } from '../../../contract/index.ts';
 import type { Opening } from '../../../simulator/index.ts';
-import { amqp } from './amqp.ts';
-import { type Decoded, type Decoder, describePlain, latin1Of, maxBytes, plain } from './decoder.ts';
-import { kafka } from './kafka.ts';
-import { mongodb } from './mongodb.ts';
-import { mqtt } from './mqtt.ts';
-import { nats } from './nats.ts';
-import { postgres } from './postgres.ts';
-import { resp } from './resp.ts';
-import { tls } from './tls.ts';
-import { http } from './web.ts';
+import { amqp } from '../../../wire/amqp.ts';
+import { type Decoded, type Decoder, describePlain, latin1Of, maxBytes, plain } from '../../../wire/decoder.ts';
+import { kafka } from '../../../wire/kafka.ts';
+import { mongodb } from '../../../wire/mongodb.ts';
+import { mqtt } from '../../../wire/mqtt.ts';
+import { nats } from '../../../wire/nats.ts';
+import { postgres } from '../../../wire/postgres.ts';
+import { resp } from '../../../wire/resp.ts';
+import { tls } from '../../../wire/tls.ts';
+import { http } from '../../../wire/web.ts';
 
 const protocols = [tls, http, resp, postgres, amqp, mqtt, nats, mongodb, kafka];
 

@@ -7,8 +7,8 @@ import type { AnyPacket, NodeId } from '../../../contract/index.ts';
 import { isSegment } from '../../../run/mentions.ts';
 import { isPacketEntry, type TraceEntry } from '../../../simulator/index.ts';
 import { isTcpPacket, type TcpPacket } from '../../../simulator/network/tcp-packet.ts';
+import { type Decoded, describePlain, latin1Of, toLine } from '../../../wire/decoder.ts';
 import { Conversation } from './conversation.ts';
-import { type Decoded, describePlain, latin1Of, toLine } from './decoder.ts';
 
 /** The fields that only some kinds of segments and datagrams have. */
 type Fields = Readonly<Partial<Record<'sourcePort' | 'port' | 'epoch' | 'bytes', unknown>>>;

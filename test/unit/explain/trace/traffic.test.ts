@@ -2,8 +2,8 @@ import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { maskedEntries } from '../../../../src/explain/trace/masked-trace.ts';
 import { Conversation } from '../../../../src/explain/trace/traffic/conversation.ts';
-import { toLine } from '../../../../src/explain/trace/traffic/decoder.ts';
 import { summaryOf } from '../../../../src/explain/trace/traffic/summary.ts';
+import { toLine } from '../../../../src/wire/decoder.ts';
 import { entryWith } from '../../../support/trace.ts';
 
 const client = 1;

@@ -1,7 +1,5 @@
-/** Describes HTTP/1 messages, WebSocket frames and the events of Socket.IO. `../plain` has their parsers. */
+/** Describes HTTP/1 messages, WebSocket frames and the events of Socket.IO. */
 
-import { frameAt, isCompressed, opcodes, payloadOf } from '../../../base/websocket-frames.ts';
-import { type Head, headOf } from '../plain/http.ts';
 import {
   type Decoded,
   type Decoder,
@@ -12,6 +10,8 @@ import {
   startOf,
   textOrSize,
 } from './decoder.ts';
+import { type Head, headOf } from './http-head.ts';
+import { frameAt, isCompressed, opcodes, payloadOf } from './websocket-frames.ts';
 
 const startLine = /^(?:HTTP\/1\.\d \d{3}|[A-Z]+ \S+ HTTP\/1\.\d)/;
 

@@ -1,5 +1,5 @@
 /** Splits bytes into WebSocket frames, and removes a client's mask. */
-import { itemAt } from './lists.ts';
+import { itemAt } from '../base/lists.ts';
 
 export const bits = { final: 0x80, compressed: 0x40, control: 0x08, masked: 0x80 };
 export const opcodes = { continuation: 0, text: 1, binary: 2, close: 8, ping: 9, pong: 10 };

@@ -1,6 +1,6 @@
 /** A decoder describes the messages of one protocol on one connection. It sees bytes as Latin-1 text, one character each. */
-import { shorten } from '../../../base/cut.ts';
-import { printable } from '../../../base/escape.ts';
+import { shorten } from '../base/cut.ts';
+import { printable } from '../base/escape.ts';
 
 /** One decoded message. `text` is for display only, and is still Latin-1. Code should use the other fields. */
 export interface Decoded {
