@@ -29,7 +29,7 @@ defineClient({
   async receive({ device, lost }, { room, signal, closed, subscribed, deliver }) {
     const session = open(signal, { clientId: clientIdOf(device, room), clean: false, connectTimeout: 5000 });
     session.on('error', lost).on('close', lost);
-    session.handleMessage = ({ payload }, acknowledge) => deliver({ text: String(payload) }).then(acknowledge);
+    session.handleMessage = ({ payload }, acknowledge) => deliver({ text: String(payload) }).then(acknowledge, lost);
     await session.subscribeAsync(`tutti/${room}`, { qos: 1 });
     subscribed();
     await closed;

@@ -31,7 +31,8 @@ defineClient({
   },
   send: (socket, { room, id, text }) => ask(socket, 'say', { room, id, text }),
   async receive(socket, { room, after, subscribed, deliver, closed }) {
-    const show = (message) => message.room === room && deliver({ text: message.text, cursor: message.cursor });
+    // Socket.IO does not catch the errors of a listener.
+    const show = ({ room: itsRoom, text, cursor }) => itsRoom === room && deliver({ text, cursor }).catch(console.log);
     try {
       await ask(socket.on('said', show), 'join', { room, after });
     } catch (error) {

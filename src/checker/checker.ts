@@ -249,6 +249,14 @@ export class Checker implements Events {
     this.faults.commandEnded(node);
   }
 
+  handlerFailed(node: NodeId, message: MessageId): void {
+    this.faults.handlerFailed(node, message);
+  }
+
+  clientFailed(node: NodeId): void {
+    this.faults.clientFailed(node);
+  }
+
   /** One step of an operation is delayed from now on. Holds may overlap. */
   holdStarted(): void {
     this.history.add({ type: 'hold-started' });

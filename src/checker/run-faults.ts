@@ -1,5 +1,5 @@
 /** Translates the faults and network traffic of a simulated run to events of the message checker. */
-import type { LinkOutage, NodeId, Operation, Property } from '../contract/index.ts';
+import type { LinkOutage, MessageId, NodeId, Operation, Property } from '../contract/index.ts';
 import type { FaultPlace, HistoryFact } from './messages/events.ts';
 import type { RunFacts } from './run-facts.ts';
 
@@ -29,6 +29,8 @@ export class RunFaults implements Property {
   readonly #lostServers = new Set<NodeId>();
   readonly #outages = new Map<LinkOutage, readonly FaultPlace[]>();
   readonly #instantFaultsUs = new Map<string, number>();
+  /** For each client, the time of a handler error after which it has not reconnected yet. */
+  readonly #handlerErrorsUs = new Map<NodeId, number>();
   readonly #contacts = new Set<number>();
   /**
    * Caches the latest pair of nodes that exchanged a packet, as the lower id indexed by the higher id. This saves the
@@ -83,6 +85,24 @@ export class RunFaults implements Property {
   /** Records an instantaneous fault, such as a signal. */
   injected(name: string, node: NodeId): void {
     this.#addInstant(name, this.#placeOf(node));
+  }
+
+  /** The error only delays other messages, as when a library waits before it calls the handler again. */
+  handlerFailed(node: NodeId, message: MessageId): void {
+    this.#handlerErrorsUs.set(node, this.#facts.nowUs());
+    const place = { name: 'handler-error', scope: 'client', node, onlyDelays: true } as const;
+    this.#add({ type: 'fault', message, ...place });
+    this.#add({ type: 'recovered', ...place });
+  }
+
+  /** A client may give up its connection once after a handler error, within the latency limit. That is a disconnect. */
+  clientFailed(node: NodeId): void {
+    const errorUs = this.#handlerErrorsUs.get(node);
+    this.#handlerErrorsUs.delete(node);
+    if (errorUs === undefined || this.#facts.nowUs() - errorUs >= this.#facts.deadlines.deliveryUs) return;
+    const place = { name: 'reconnect', scope: 'client', node } as const;
+    this.#add({ type: 'fault', ...place });
+    this.#add({ type: 'recovered', ...place });
   }
 
   clockStepped(node: NodeId, stepUs: number): void {

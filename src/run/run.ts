@@ -8,7 +8,8 @@ import { nameOfReceiver } from '../contract/guarantees.ts';
 import { changeKinds, type Violation } from '../contract/index.ts';
 import { type Finding, judgeRun, type ReachedLimit } from '../judge/index.ts';
 import { classOfFault } from '../scenario/fault-catalogue.ts';
-import { clientNumber, formatDuration } from '../scenario/index.ts';
+import { mayHaveCallback } from '../scenario/faults/kinds/handler.ts';
+import { clientNumber, type FaultClass, formatDuration } from '../scenario/index.ts';
 import { locatedSteps } from '../scenario/steps.ts';
 import { describeFullMemory, type SimNode } from '../simulator/index.ts';
 import { describeSeed } from '../simulator/random/index.ts';
@@ -210,7 +211,7 @@ function withMissedBy(violation: Finding, { scenario, simulator }: Execution): F
 function rejectMisuse(result: RunResult, execution: Execution, options: RunOptions): void {
   const { findings } = result;
   const { simulator, scenario, diagnosis } = execution;
-  rejectTabsWithoutPage(execution);
+  rejectUnfitTargets(execution);
   rejectBrokenClient(result, execution, options);
   const violation = findings.find(({ property }) => property === 'contract');
   const node = violation?.check === 'misused' ? simulator.nodes[violation.nodes[0] ?? 0] : undefined;
@@ -223,20 +224,33 @@ function rejectMisuse(result: RunResult, execution: Execution, options: RunOptio
   if (mistake !== undefined) throw new SetupError(mistake.message, mistake.path, mistake.where, mistake.screenshot);
 }
 
-/**
- * Rejects browser tab faults whose target is not a web page. Whether a client is a page is known only once it has
- * logged in.
- */
-function rejectTabsWithoutPage({ scenario, simulator, nemesis }: Execution): void {
-  const mayBePage = ({ spec: { role, program } }: SimNode) =>
-    role === 'client' && (!program?.hasLoggedIn || program.handledRequests.has('tab'));
+/** The kind of client that the faults of a class need. Only a client that runs shows whether it is of that kind. */
+const neededClients: Partial<Record<FaultClass, { text: string; remedy: string; mayFit(node: SimNode): boolean }>> = {
+  tabs: {
+    text: 'a browser client (definePage)',
+    remedy: 'Use crash or pause',
+    mayFit: ({ spec: { role, program } }) =>
+      role === 'client' && (!program?.hasLoggedIn || program.handledRequests.has('tab')),
+  },
+  'handler-errors': {
+    text: 'a client that passes single messages to `deliver`',
+    remedy:
+      'A generator, a list or a page has no such callback, and an older copy of tutti.py or tutti.go lacks the fault',
+    mayFit: mayHaveCallback,
+  },
+};
+
+/** Rejects the faults whose target is not the kind of client that they need. */
+function rejectUnfitTargets({ scenario, simulator, nemesis }: Execution): void {
   for (const [rule, path] of locatedSteps(scenario, 'faults')) {
-    if (classOfFault(rule.verb) !== 'tabs' || !('target' in rule)) continue;
-    const nodes = simulator.participants.filter(({ id }) => nemesis.matchesTarget(rule.target, id));
-    const isWrong = rule.target.kind === 'named' || !nodes.some(mayBePage);
-    const other = isWrong ? nodes.find((node) => !mayBePage(node)) : undefined;
+    const faultClass = classOfFault(rule.verb);
+    const needed = faultClass && neededClients[faultClass];
+    if (needed === undefined || !('target' in rule)) continue;
+    const nodes = simulator.participantsAndUsers.filter(({ id }) => nemesis.matchesTarget(rule.target, id));
+    const isWrong = rule.target.kind === 'named' || !nodes.some(needed.mayFit);
+    const other = isWrong ? nodes.find((node) => !needed.mayFit(node)) : undefined;
     if (other === undefined) continue;
-    const message = `${rule.verb} needs a browser client (definePage), but ${other.name} is not one. Use crash or pause`;
+    const message = `${rule.verb} needs ${needed.text}, but ${other.name} is not one. ${needed.remedy}`;
     throw new SetupError(message, [...path, rule.verb]);
   }
 }

@@ -21,9 +21,10 @@ export function allowedClasses(chaos: Chaos): readonly FaultClass[] {
 }
 
 /**
- * A protocol has no browser tabs, and its ordinary power loss already keeps only what POSIX guarantees. It receives no
- * signals, so its only deploy is an upgrade.
+ * A protocol has no browser tabs and no callback of an application, and its ordinary power loss already keeps only what
+ * POSIX guarantees. It receives no signals, so its only deploy is an upgrade.
  */
 export function appliesToProtocol(faultClass: FaultClass, hasNextVersion: boolean): boolean {
-  return faultClass === 'deploys' ? hasNextVersion : !['tabs', 'posix-power-loss'].includes(faultClass);
+  if (faultClass === 'deploys') return hasNextVersion;
+  return !['tabs', 'handler-errors', 'posix-power-loss'].includes(faultClass);
 }

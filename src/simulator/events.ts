@@ -70,6 +70,8 @@ export const eventKinds = byName({
   departure: event(26, 'departure'),
   /** A step of a program is delayed. No fault: a healthy machine has such delays too. */
   hold: event(27, 'hold'),
+  /** A client is asked to fail its next delivery, or no longer. The fault is the `handler-error` that may follow. */
+  'fail-handler': event(28, 'fail-handler'),
   send: duringEvent('send'),
   lost: duringEvent('lost', { fault: 'packet' }),
   duplicate: duringEvent('duplicate', { fault: 'packet' }),
@@ -86,6 +88,7 @@ export const eventKinds = byName({
   'data-loss': duringEvent('data-loss'),
   /** A fault that returns no error. The completion of its disk operation follows. */
   'disk-damage': duringEvent('disk-damage', { fault: 'node' }),
+  'handler-error': duringEvent('handler-error', { fault: 'node' }),
   /** A program has ended, and the `crash` follows. */
   'exit-reason': duringEvent('exit-reason'),
   /** A child process of a program has died of a signal such as SIGSEGV. */

@@ -45,7 +45,7 @@ export class AnomalyReporter {
 
   /** `firstNode` is the client that received the message the first time. */
   reportDuplicate(message: MessageRecord, receipt: Receipt, firstNode: NodeId): void {
-    const exemption = exemptionOfDuplicate(message, receipt.seq, this.#facts);
+    const exemption = exemptionOfDuplicate(message, receipt, this.#facts);
     if (exemption !== undefined) {
       message.hasDuplicates ||= receipt.type === 'read';
       this.#anomalies.exempt('duplicated', message, exemption);

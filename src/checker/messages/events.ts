@@ -89,12 +89,13 @@ export type HistoryFact =
   /**
    * A fault begins or ends. Faults may overlap. The name `exit` means that a program has exited by itself. The name
    * `command` marks an operator command, and must be set in both events. With `stepUs`, the node's wall clock steps
-   * forward, or back if it is negative.
+   * forward, or back if it is negative. With `message`, the client's handler fails for that message.
    */
   | ({
       readonly type: 'fault' | 'recovered';
       readonly name?: string | undefined;
       readonly stepUs?: number | undefined;
+      readonly message?: MessageId | undefined;
     } & FaultPlace)
   /** One step of an operation is delayed, or goes on. Holds may overlap. */
   | { readonly type: 'hold-started' | 'hold-ended' }

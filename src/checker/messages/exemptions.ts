@@ -114,6 +114,13 @@ const rows = {
     text: 'its sender crashed, and no correct client delivered it',
     applies: (miss, { clients }) => isUnacknowledged(miss) && clients.isOfCrashedPeer(miss.message),
   },
+  // 1. m1 reaches c2, whose handler throws. 2. The library drops m1, or calls the handler for it again at any time.
+  // `repeats.ts` allows a duplicate of m1, and c2 may get it out of order.
+  'handler-error': {
+    state: 'tolerated',
+    text: "the client's handler failed for it",
+    applies: ({ message, receivers }, { faults }) => faults.findHandlerError(message, receivers[0]?.node),
+  },
   // The system only guarantees delivery to connected clients, and a fault may have broken the connection:
   // 1. c2 subscribes. 2. c1 sends m1. 3. Within the latency limit a server crashes, or a fault ends c2's subscription.
   'not-connected': {

@@ -10,7 +10,7 @@
 import { assert } from '../../base/assert.ts';
 import { itemAt, partitionPoint } from '../../base/lists.ts';
 import { getOrCreate } from '../../base/maps.ts';
-import type { NodeId } from '../../contract/index.ts';
+import type { MessageId, NodeId } from '../../contract/index.ts';
 import { ClockSteps } from './clock-steps.ts';
 import { Contacts } from './contacts.ts';
 import type { EventOf, FaultPlace, HistoryPosition } from './events.ts';
@@ -73,6 +73,8 @@ export class FaultLog {
   readonly #clockSteps: ClockSteps<Fault>;
   /** The faults that have left a clock wrong. */
   readonly #ofClocks = new Set<Fault>();
+  /** The errors of handlers, each with the message for which the handler has failed. */
+  readonly #handlerErrors = new Map<Fault, MessageId>();
   /** The number of active faults, and the end time of the latest fault. Both ignore program exits. */
   #activeCount = 0;
   #latestEndUs = 0;
@@ -122,6 +124,7 @@ export class FaultLog {
     if (name !== 'exit') this.#activeCount++;
     faults.push(fault);
     if (scope === 'crash') this.crashes.push(fault);
+    if (event.message !== undefined) this.#handlerErrors.set(fault, event.message);
     const isOfServer = scope !== 'client' && node !== undefined;
     if (event.stepUs !== undefined || fault.name.startsWith('clock-')) this.#ofClocks.add(fault);
     if (isOfServer && event.stepUs !== undefined) this.#clockSteps.add(node, fault, event.stepUs);
@@ -176,6 +179,19 @@ export class FaultLog {
     return [...(this.#byClient.get(node) ?? []), ...(this.#byMachine.get(this.#machineOf(node)) ?? [])];
   }
 
+  /** Finds an error of the client's handler for this message. In a work queue, that of any worker counts. */
+  findHandlerError({ id }: MessageRecord, client: NodeId | undefined): Fault | undefined {
+    if (this.#handlerErrors.size === 0) return undefined;
+    const isQueue = this.#options.guarantees.to === 'one';
+    for (const [fault, message] of this.#handlerErrors)
+      if (message === id && (isQueue || fault.node === client)) return fault;
+    return undefined;
+  }
+
+  hasHandlerError(client: NodeId): boolean {
+    return this.#handlerErrors.size > 0 && [...this.#handlerErrors.keys()].some(({ node }) => node === client);
+  }
+
   /** The faults of servers that the traffic of this client has never reached. */
   unrelatedTo(client: NodeId): readonly Fault[] {
     return this.#shared.filter((fault) => !this.#isReached(fault, [client]));
@@ -202,11 +218,19 @@ export class FaultLog {
    */
   allowsExit({ node, isClient }: { readonly node: NodeId; readonly isClient: boolean }, atUs: number): boolean {
     const faults = this.#allNear(node, atUs).filter(({ isCommand }) => !isCommand);
-    if (isClient) return faults.length > 0;
+    if (isClient) return faults.length > 0 || this.#followsHandlerError(node, atUs);
     const dependencies = this.#options.dependenciesOf?.(node);
     const isDependency = (server: NodeId | undefined) => server === undefined || (dependencies?.has(server) ?? true);
     const ofServers = faults.filter(({ scope }) => scope !== 'client');
     return ofServers.some((fault) => isDependency(fault.node) || fault.peers?.some(isDependency));
+  }
+
+  /** The error of one virtual user may end the process of all. */
+  #followsHandlerError(machine: NodeId, atUs: number): boolean {
+    return [...this.#handlerErrors.keys()].some(({ node = 0, startUs = 0 }) => {
+      const isRecent = startUs <= atUs && atUs < startUs + this.#options.recoveryLimitUs;
+      return isRecent && this.#machineOf(node) === machine;
+    });
   }
 
   /** Whether the program on `node` depends on the program on `other`, by the rules of `allowsExit`. */
@@ -284,12 +308,14 @@ export class FaultLog {
    * 2. An hour later, the queue loses power, and with it the acknowledgement.
    * 3. A worker gets m1 again.
    *
-   * A clock stays wrong after its fault, so it may let any later lease expire.
+   * A clock stays wrong after its fault, so it may let any later lease expire. The error of a handler explains only the
+   * repeat of its own job, which `findHandlerError` finds.
    */
   findCauseOfRepeat(path: Path): Fault | undefined {
     const earliestEndUs = (path.message.sentUs ?? 0) - this.#options.recoveryLimitUs;
     const isRecent = (fault: Fault) => (fault.endUs ?? never) >= earliestEndUs && !this.hasRecovered(path, fault);
-    const causes = this.on(path).filter((fault) => this.#ofClocks.has(fault) || isRecent(fault));
+    const faults = this.on(path).filter((fault) => !this.#handlerErrors.has(fault));
+    const causes = faults.filter((fault) => this.#ofClocks.has(fault) || isRecent(fault));
     return causes.findLast(({ isSpontaneous }) => !isSpontaneous) ?? causes.at(-1);
   }
 

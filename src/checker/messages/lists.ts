@@ -214,11 +214,12 @@ export class ListCheck {
     }
   }
 
-  #reportTwice(list: VisibleList, message: MessageRecord, { node, room, seq }: EventOf<'listed'>): void {
+  #reportTwice(list: VisibleList, message: MessageRecord, event: EventOf<'listed'>): void {
+    const { node, room, seq } = event;
     const { check, although } = ruleAgainstDuplicates(this.#facts);
     // A pending entry is no delivery, so it does not repeat a job.
     const isEcho = check === 'repeated' && list.hasPending(message);
-    const exemption = isEcho ? 'at-least-once' : exemptionOfDuplicate(message, seq, this.#facts);
+    const exemption = isEcho ? 'at-least-once' : exemptionOfDuplicate(message, event, this.#facts);
     if (exemption !== undefined) {
       message.hasDuplicates ||= !list.hasPending(message);
       this.#anomalies.exempt('duplicated', message, exemption);

@@ -463,7 +463,9 @@ export class MessageChecker {
     current.lastDeliveryUs = atUs;
     if (isRepeat) return;
     current.gotSinceSending?.push(message);
+    const isRetry = this.faults.findHandlerError(message, node) !== undefined;
     if (receiver.showsList) incarnation?.deliveries.add(message, seq);
+    else if (incarnation !== undefined && isRetry) this.#order.addUnordered(incarnation, message, seq);
     else if (incarnation !== undefined) this.#order.append(incarnation, message, seq, position);
     this.#countProgress(message, receiver, isFirst);
     if (!isFirst) return;
@@ -473,7 +475,7 @@ export class MessageChecker {
     if (sentUs !== undefined && !message.isProbe && !isHistory) this.#options.onLatency?.(atUs - sentUs, sentUs);
     const isStillMissed = this.#declaredLosses.arrived(message);
     if (receiver.showsList) receiver.deliveries.add(message, seq);
-    else if (isStillMissed) this.#order.addUnordered(receiver, message, seq);
+    else if (isStillMissed || isRetry) this.#order.addUnordered(receiver, message, seq);
     // A restarted client may replay old messages that it did not have to get before, so their order is not checked.
     else if (incarnation !== undefined && this.#mayBeReplayed(message, receiver, seq))
       this.#order.addUnordered(receiver, message, seq);

@@ -1,13 +1,20 @@
 /**
  * Decides whether a duplicate is allowed. `at-least-once` allows any duplicate in a room. In a work queue, a repeat
- * runs a job twice, so it needs a reason, as a loss does under `at-most-once`.
+ * runs a job twice, so it needs a reason, as a loss does under `at-most-once`. Under any guarantee, a client may get
+ * a message again for which its handler has failed.
  */
+import type { Receipt } from './events.ts';
 import { type ExemptionReason, exemptionByFault, type Facts } from './exemptions.ts';
 import type { MessageRecord, Receiver } from './records.ts';
 
-/** Returns undefined if the duplicate, which shows at the event `seq`, is a violation. */
-export function exemptionOfDuplicate(message: MessageRecord, seq: number, facts: Facts): ExemptionReason | undefined {
+/** Returns undefined if the duplicate, which this event shows, is a violation. */
+export function exemptionOfDuplicate(
+  message: MessageRecord,
+  { type, node, seq }: Receipt,
+  facts: Facts,
+): ExemptionReason | undefined {
   const { guarantees, faults, listsAllFaults } = facts;
+  if (type === 'delivered' && faults.findHandlerError(message, node) !== undefined) return 'handler-error';
   if (guarantees.delivery !== 'at-least-once') return undefined;
   if (guarantees.to !== 'one' || message.wasUnknown || seq > faults.finalCrashSeq) return 'at-least-once';
   const { receivers } = message.room;

@@ -66,6 +66,7 @@ export function findHiddenGap(room: Room, isFinished: boolean, options: Facts): 
   };
   const members = room.receivers
     .filter(hasUnbrokenSequence)
+    .filter(({ node }) => !options.faults.hasHandlerError(node))
     .filter(({ node }) => options.guarantees.uniform || !options.clients.isStopped(node))
     .filter(({ node }) => !options.isOutsideModel?.(node, room.name))
     .map((receiver) => ({ receiver, got: committedOf(receiver) }))

@@ -5,6 +5,7 @@
 
 import { type ClientDefinition, changeKinds, type Incoming, minDelayMs, Rejected } from './definition.ts';
 import { textOf } from './error-text.ts';
+import { Handler } from './handler.ts';
 import { RateLimited } from './rate-limited.ts';
 import type { UserListener, UserRequests } from './requests.ts';
 import {
@@ -12,13 +13,14 @@ import {
   establish,
   GivenUp,
   isChange,
+  isDiscarding,
   markFailed,
   type Outgoing,
   type Send,
   type Session,
 } from './session.ts';
 import { listen, misused, type UserChannel } from './simulation.ts';
-import { hasMethod, isCursorAlone, isList, reportOfList, reportOfMessage } from './validation.ts';
+import { hasMethod, isCursorAlone, isList, isMessage, reportOfList, reportOfMessage } from './validation.ts';
 
 const disconnectedText = 'the client is disconnected';
 const defaultTimeoutMs = 5000;
@@ -52,6 +54,7 @@ export class Client<Connection, Cursor> {
   readonly #definition: ClientDefinition<Connection, Cursor>;
   readonly #assignment: Assignment;
   readonly #channel: UserChannel;
+  readonly #handler: Handler;
   readonly #setup: unknown;
   /** False if the user's own code handles reconnects. */
   readonly #reconnects: boolean;
@@ -80,6 +83,7 @@ export class Client<Connection, Cursor> {
     this.#definition = definition;
     this.#assignment = assignment;
     this.#channel = channel;
+    this.#handler = new Handler(channel);
     this.#setup = setup;
     this.#reconnects = definition.reconnect ?? true;
     this.#maxDelayMs = definition.maxReconnectDelayMs ?? defaultMaxDelayMs;
@@ -394,6 +398,7 @@ export class Client<Connection, Cursor> {
       this.#fail(session, 'receive', reason);
       this.#unsubscribe(session, [room]);
     };
+    let hasHandlerFailed = false;
     try {
       const receiving = this.#definition.receive(connection, {
         room,
@@ -405,8 +410,14 @@ export class Client<Connection, Cursor> {
           session.subscribedRooms.add(room);
           this.#channel.report({ type: 'subscribed', room });
         },
-        deliver: async (message) => {
-          if (!(await this.#deliver(session, room, message))) await new Promise(() => {});
+        deliver: (message) => {
+          const deliver = async () => {
+            if (!(await this.#deliver(session, room, message))) await new Promise(() => {});
+          };
+          if (!isMessage(message) || isDiscarding(session, room)) return deliver();
+          return this.#handler.handle(room, message, deliver, () => {
+            hasHandlerFailed = true;
+          });
         },
       });
       if (hasMethod(receiving, Symbol.asyncIterator)) {
@@ -416,7 +427,12 @@ export class Client<Connection, Cursor> {
       else misused('has a `receive` that is not async; write `async *receive`, and yield each message');
       if (this.#reconnects) fail('it has returned before the connection was closed');
     } catch (error) {
-      if (!(error instanceof RateLimited)) return fail(error);
+      if (!(error instanceof RateLimited)) {
+        fail(error);
+        // No connection can repair a `receive` that tutti's own error has ended, so `reconnect: false` does not apply.
+        if (hasHandlerFailed) this.#end(session);
+        return;
+      }
       // The repeat needs the cursor of the last delivery, which `slow-handler` may still delay.
       await this.#awaitRateLimit('receive', error);
       while (this.#held?.length) await new Promise((resolve) => setTimeout(resolve, minDelayMs));
@@ -426,7 +442,7 @@ export class Client<Connection, Cursor> {
 
   /** Returns whether the delivery was reported to tutti. Only then may the client acknowledge it to the service. */
   async #deliver(session: Session, room: string, message: Incoming<Cursor>): Promise<boolean> {
-    if (session.state === 'abandoned' || !establish(session, room)) return false;
+    if (isDiscarding(session, room)) return false;
     if (isCursorAlone(message)) {
       const move = () => this.#moveCursor(room, message.cursor);
       // The cursor must not pass a message that `slow-handler` delays.

@@ -109,6 +109,9 @@ export interface Subscription<Cursor> {
    * Reports a message or a list. Use it instead of `yield` if messages arrive in a callback. Await it before you
    * acknowledge the message to the service. It waits during the fault `slow-handler`, and it never resolves if the
    * library discards the message, for example because a new connection has replaced this one.
+   *
+   * The fault `handler-error` makes it fail for one message, as a bug in an application's handler would. It rejects, or
+   * throws if your code ignores its promise. Let the error reach the library that has called your callback.
    */
   deliver(message: Incoming<Cursor>): Promise<void>;
 }

@@ -71,5 +71,10 @@ export function establish({ establishedRooms, removedRooms }: Session, room: str
   return establishedRooms.has(room);
 }
 
+/** Whether the session no longer reports the room's deliveries. */
+export function isDiscarding(session: Session, room: string): boolean {
+  return session.state === 'abandoned' || !establish(session, room);
+}
+
 /** The error for a call that the client has stopped waiting for. The call itself may still be running. */
 export class GivenUp extends Error {}

@@ -21,6 +21,8 @@ const (
 	devicePath     = "/dev/tutti"
 	defaultTimeout = 5 * time.Second
 	refusalTime    = time.Second // A send that fails within this time of its call is a refusal.
+	// A failing handler works for this time first, so that further messages queue up in the library.
+	workTime = 100 * time.Millisecond
 	// The delay before a reconnect or after a rate limit doubles until the service works, or a connection lasts for the
 	// longest delay. Jitter makes each wait up to twice as long, so that many users do not return in lockstep.
 	minDelay        = 200 * time.Millisecond
@@ -35,6 +37,10 @@ var (
 	// ErrAbandoned is returned by Deliver if the connection is abandoned. The message is not reported, so do not
 	// acknowledge it.
 	ErrAbandoned = errors.New("the connection is abandoned")
+	// ErrHandler is returned by Deliver for one message, as a bug in an application's handler would. Return it from your
+	// callback to the library that has called it. If that callback has no result, panic with it or drop the message,
+	// whichever your real handler does.
+	ErrHandler = errors.New("the handler fails once (tutti's fault handler-error)")
 
 	// The client no longer waits for a call, which may still run.
 	errGivenUp = errors.New("no answer")
@@ -165,8 +171,8 @@ type Subscription struct {
 	After string
 	// Subscribed reports that the service has acknowledged the subscription.
 	Subscribed func()
-	// Deliver reports a message. Call it before you acknowledge. It blocks during the fault slow-handler. The cursor may
-	// be empty.
+	// Deliver reports a message. Call it before you acknowledge. It blocks during the fault slow-handler, and returns
+	// ErrHandler for the fault handler-error. The cursor may be empty.
 	Deliver func(text, cursor string) error
 	// Show reports the whole list that the user sees now. Call it after each change, instead of Deliver.
 	Show func(list List, cursor string) error
@@ -401,17 +407,19 @@ type runner[C any] struct {
 	tag     string // The device in its reports, if the process is shared.
 	listens sync.Once
 
-	mutex      sync.Mutex // Guards the fields below, and the sessions.
-	changed    *sync.Cond
-	assignment assignment
-	cursors    map[string]string
-	outbox     []outgoing
-	commands   []Command
-	hold       *hold
-	delay      time.Duration
-	pauseCount int // The waits for a rate limit that hold back the outbox. They outlast a session.
-	isOnline   bool
-	session    *session
+	mutex       sync.Mutex // Guards the fields below, and the sessions.
+	changed     *sync.Cond
+	assignment  assignment
+	cursors     map[string]string
+	outbox      []outgoing
+	commands    []Command
+	hold        *hold
+	hasCallback bool // Deliver has been called.
+	isFailing   bool // The fault handler-error waits for the next call of Deliver.
+	delay       time.Duration
+	pauseCount  int // The waits for a rate limit that hold back the outbox. They outlast a session.
+	isOnline    bool
+	session     *session
 }
 
 func (r *runner[C]) run() {
@@ -637,6 +645,8 @@ func (r *runner[C]) handle(next request) {
 		if next.IsOn {
 			r.hold = &hold{}
 		}
+	case "fail-handler":
+		r.isFailing = next.IsOn
 	case "forget":
 		r.cursors = map[string]string{}
 		r.endOnRequest()
@@ -843,7 +853,13 @@ func (r *runner[C]) receive(ctx context.Context, s *session, connection C, room 
 		}
 		return nil
 	}
+	hasHandlerFailed := false
 	deliver := func(text, cursor string) error {
+		if r.failsHandler(s, room, text) {
+			r.change(func() { hasHandlerFailed = true })
+			time.Sleep(workTime)
+			return ErrHandler
+		}
 		return submit(delivery{room, cursor, report{"type": "delivered", "room": room, "text": text}})
 	}
 	show := func(list List, cursor string) error { return submit(delivery{room, cursor, r.reportOf(list, room)}) }
@@ -872,8 +888,28 @@ func (r *runner[C]) receive(ctx context.Context, s *session, connection C, room 
 				markFailed(s.sends...)
 			}
 			r.unsubscribe(s, room)
+			// No connection can repair a Receive that tutti's own error has ended, so NoReconnect does not apply.
+			if hasHandlerFailed {
+				r.end(s)
+			}
 		})
 	}
+}
+
+// failsHandler returns whether this call of Deliver must fail, and reports that.
+func (r *runner[C]) failsHandler(s *session, room, text string) bool {
+	r.mutex.Lock()
+	defer r.mutex.Unlock()
+	if !r.hasCallback {
+		r.hasCallback = true
+		r.report(report{"type": "listens", "kind": "fail-handler"})
+	}
+	if !r.isFailing || s.state == abandoned {
+		return false
+	}
+	r.isFailing = false
+	r.report(report{"type": "handler-failed", "room": room, "text": text})
+	return true
 }
 
 // release needs the mutex.

@@ -17,7 +17,7 @@ import socket
 import threading
 import time
 
-__all__ = ["Abandoned", "Pending", "RateLimited", "Rejected", "Shown", "run_client"]
+__all__ = ["Abandoned", "HandlerError", "Pending", "RateLimited", "Rejected", "Shown", "run_client"]
 
 _DEVICE = "/dev/tutti"
 # The delay before a reconnect or after a rate limit doubles until the service works, or a connection lasts for the
@@ -27,6 +27,7 @@ _DEFAULT_MAX_DELAY = 3.2
 _MAX_RETRY_AFTER = 86400  # A longer wait could overflow a timer.
 _DEFAULT_TIMEOUT = 5.0
 _REFUSAL_TIME = 1.0  # A send that fails within this time of its call is a refusal.
+_WORK_TIME = 0.1  # A failing handler works for this time first, so that further messages queue up in the library.
 _SIGNATURES = (
     "connect(login), send(connection, message), edit(connection, message), delete(connection, deletion), "
     "kick(connection, removal), receive(connection, subscription) and command(connection, command)"
@@ -66,8 +67,8 @@ Subscription = collections.namedtuple("Subscription", "room after subscribed del
 Subscription.__doc__ = """`after` is the cursor of the latest delivery. If it is None, begin with the room's oldest message.
 
 `subscribed()` reports that the service has acknowledged the subscription. `deliver(text, cursor=None, position=None)` is
-`yield` for callbacks; call it before you acknowledge. It blocks during the fault `slow-handler`. The
-`threading.Event` `closed` asks `receive` to end.
+`yield` for callbacks; call it before you acknowledge. It blocks during the fault `slow-handler`, and raises
+`HandlerError` for the fault `handler-error`. The `threading.Event` `closed` asks `receive` to end.
 """
 
 _Definition = collections.namedtuple(
@@ -103,6 +104,11 @@ class RateLimited(Exception):
 
 class Abandoned(Exception):
     """Raised by `deliver` if the connection is abandoned. The message is not reported, so do not acknowledge it."""
+
+
+class HandlerError(Exception):
+    """Raised by `deliver` for one message, as a bug in an application's handler would. Let it reach the library that has
+    called your callback."""
 
 
 def run_client(
@@ -362,6 +368,8 @@ class _Client:
         self._tried = set()  # An earlier attempt of these messages may have reached the service.
         self._oversized = set()  # The service may refuse these messages for good, because of their size.
         self._held = None  # A list during the fault `slow-handler`, with the arguments of `_report_delivery`.
+        self._has_callback = False  # `deliver` has been called with a text.
+        self._is_failing = False  # The fault `handler-error` waits for the next such call.
         self._delay = _MIN_DELAY
         self._pause_count = 0  # The waits for a rate limit that hold back the outbox. They outlast a session.
         self._is_online = True
@@ -514,6 +522,8 @@ class _Client:
             for delivery in self._held or ():
                 self._report_delivery(*delivery)
             self._held = [] if isOn else None
+        elif kind == "fail-handler":
+            self._is_failing = isOn
         elif kind == "forget":
             self._cursors.clear()
             self._end_on_request()
@@ -653,7 +663,17 @@ class _Client:
                     session.subscribed_rooms.append(room)
                     self._report(type="subscribed", room=room)
 
+        has_handler_failed = False
+
         def deliver(text, cursor=None, position=None):
+            nonlocal has_handler_failed
+            if not (isinstance(text, str) and self._fails_handler(session, room, text)):
+                return submit(text, cursor, position)
+            has_handler_failed = True
+            time.sleep(_WORK_TIME)
+            raise HandlerError("the handler fails once (tutti's fault handler-error)")
+
+        def submit(text, cursor=None, position=None):
             with self._changed:
                 if session.state == "abandoned" or not session.establish(room):
                     raise Abandoned()
@@ -673,7 +693,7 @@ class _Client:
             subscription = Subscription(room, after, subscribed, deliver, session.closed)
             for message in self._definition.receive(connection, subscription) or ():
                 has_cursor = isinstance(message, (tuple, list)) and not isinstance(message, Shown)
-                deliver(*(message if has_cursor else [message]))
+                submit(*(message if has_cursor else [message]))
             if self._definition.reconnect:
                 fail("it has returned before the connection was closed")
         except RateLimited as limit:
@@ -683,6 +703,22 @@ class _Client:
                     _start(self._follow, session, connection, room, self._cursors.get(room))
         except Exception as error:
             fail(error)
+            # No connection can repair a `receive` that tutti's own error has ended, so `reconnect=False` does not apply.
+            if has_handler_failed:
+                with self._changed:
+                    self._end(session)
+
+    def _fails_handler(self, session, room, text):
+        """Returns whether this call of `deliver` must fail, and reports that."""
+        with self._changed:
+            if not self._has_callback:
+                self._has_callback = True
+                self._report(type="listens", kind="fail-handler")
+            if not self._is_failing or session.state == "abandoned":
+                return False
+            self._is_failing = False
+            self._report(type="handler-failed", room=room, text=text)
+            return True
 
     def _report_of(self, content, position):
         """Copies a list, because the application changes it."""

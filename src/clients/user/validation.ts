@@ -59,6 +59,10 @@ export function isList<Cursor>(incoming: Incoming<Cursor>): incoming is Incoming
   return 'list' in Object(incoming);
 }
 
+export function isMessage<Cursor>(incoming: Incoming<Cursor>): incoming is IncomingMessage<Cursor> {
+  return !isList(incoming) && typeof Object(incoming).text === 'string';
+}
+
 /** Any other key may be a misspelled `text`. */
 export function isCursorAlone<Cursor>(incoming: Incoming<Cursor>): boolean {
   return Object.keys(Object(incoming)).join() === 'cursor';

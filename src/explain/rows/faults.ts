@@ -67,6 +67,7 @@ const faultNouns: Readonly<Record<string, string>> = {
   'degrade slow': 'a slowdown',
   'degrade stop-reading': 'a pause in reading',
   'degrade slow-handler': 'a slow handler',
+  'handler-error': 'an error in a handler',
   clock: 'a clock fault',
   cut: 'a partition',
   clog: 'a clogged link',

@@ -93,6 +93,10 @@ export function describeEvent(entry: TraceEntry, nameOf: NameOf): string {
     case 'degrade':
     case 'slowdown-end':
       return describeSlowdown(entry, node);
+    case 'fail-handler':
+      return `the handler of ${node} will ${entry.detail ? '' : 'not '}fail for its next message`;
+    case 'handler-error':
+      return `${node}'s handler throws for ${printable(entry.detail)}`;
     case 'tab':
       return `${node} ${tabPhrases[entry.name]}`;
     case 'wipe':

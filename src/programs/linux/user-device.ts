@@ -28,6 +28,7 @@ const requestKinds = [
   'disconnect',
   'command',
   'hold',
+  'fail-handler',
   'forget',
   'tab',
   'setup',
@@ -57,6 +58,7 @@ const reportSchema = z.discriminatedUnion('type', [
   z.strictObject({ type: z.literal('listens'), kind: z.enum(requestKinds) }),
   z.strictObject({ type: z.literal('prepared'), result: z.unknown().optional(), error: optional(text) }),
   z.strictObject({ type: z.enum(['receives', 'held']) }),
+  z.strictObject({ type: z.literal('handler-failed'), room: text, text }),
   z.strictObject({ type: z.literal('tab'), action: z.enum(tabActions) }),
   z.strictObject({ type: z.literal('delivered'), room: text, text, position: optional(z.number().or(text)) }),
   z.strictObject({

@@ -69,6 +69,9 @@ export interface Version extends Pick<MachineOptions, 'processSpec' | 'diskImage
 /** After one of these signals, any exit counts as a requested shutdown. */
 const shutdownSignals = ['SIGTERM', 'SIGINT', 'SIGQUIT'];
 
+/** If tutti's own error in a handler ends a client that has no `restart`, its user opens it again after this time. */
+const reopenUs = 1_000_000;
+
 export class ProgramMachine implements Machine<Packet> {
   readonly page: MachinePage;
   readonly #host: MachineHost<Packet>;
@@ -79,6 +82,8 @@ export class ProgramMachine implements Machine<Packet> {
   readonly #bootUs: number;
   #process: GuestProcess | undefined;
   #readyChecks: ReadyChecks | undefined;
+  /** Whether the fault `handler-error` has hit the current process. */
+  #hasHandlerFailed = false;
   /** The signals that the process has received, each with its restart delay. */
   readonly #signals = new Map<string, number>();
   /** Each ends an operator's command that is running. */
@@ -177,6 +182,7 @@ export class ProgramMachine implements Machine<Packet> {
     if (this.#process === undefined) return;
     this.#process.kill();
     this.#process = undefined;
+    this.#hasHandlerFailed = false;
     for (const end of this.#commands) end();
     this.#commands.clear();
     this.#readyChecks?.stop();
@@ -193,6 +199,10 @@ export class ProgramMachine implements Machine<Packet> {
 
   holdMessages(isOn: boolean): void {
     this.#users.holdMessages(isOn);
+  }
+
+  failHandler(user: NodeId, isOn: boolean): void {
+    this.#users.failHandler(user, isOn);
   }
 
   requestTabAction(action: TabAction): void {
@@ -362,6 +372,7 @@ export class ProgramMachine implements Machine<Packet> {
     else if (report.type === 'page') this.page.onAnswer(report.answer);
     else if (report.type === 'listens' && report.kind === 'screen') this.#onPageStart();
     else this.#users.report(report);
+    if (report.type === 'handler-failed') this.#hasHandlerFailed = true;
     if (report.type === 'failed') this.#onStepFailed(report);
     const { listMistake } = this.#options.diagnostics;
     if (listMistake !== undefined) this.#rejectPage(listMistake);
@@ -399,7 +410,8 @@ export class ProgramMachine implements Machine<Packet> {
     const { diagnostics, mayExit, stopSignal } = this.#options;
     const signal = [...this.#signals].find(([name]) => [exit.signal, stopSignal, ...shutdownSignals].includes(name));
     const isDone = exit.code === 0 && this.#options.restartsOnlyOnFailure;
-    const restartUs = signal?.[1] ?? (isDone ? undefined : this.#options.restartUs);
+    const reopensUs = this.#hasHandlerFailed && exit.code !== 0 ? reopenUs : undefined;
+    const restartUs = signal?.[1] ?? (isDone ? undefined : this.#options.restartUs) ?? reopensUs;
     this.#endProcess();
     if (restartUs === undefined) this.#files.programEnded();
     if (exit.error?.printed !== undefined) host.traceOutput?.(`${exit.error.printed}\n`);

@@ -36,6 +36,8 @@ export class RequestQueue {
   /** The kinds that the current process listens for. */
   readonly #listened = new Set<string>();
   #held: UserRequest[] = [];
+  /** By kind, the latest request that waits for its listener without holding up others. */
+  readonly #parked = new Map<string, UserRequest>();
   #wasDisconnected = false;
 
   constructor(host: QueueHost, diagnostics: Diagnostics, deliver: (request: UserRequest) => void) {
@@ -56,9 +58,18 @@ export class RequestQueue {
     this.#release();
   }
 
+  /** For a kind that the process may listen for only later, or never. */
+  addOnceListened(request: UserRequest): void {
+    if (this.#listened.has(request.kind)) this.add(request);
+    else this.#parked.set(request.kind, request);
+  }
+
   /** Delivers held requests only after the current event, in which the process may add more listeners. */
   onListener(kind: string): void {
     this.#listened.add(kind);
+    const parked = this.#parked.get(kind);
+    if (parked !== undefined) this.#held.push(parked);
+    this.#parked.delete(kind);
     const warning = requiredListeners.get(kind);
     if (warning !== undefined) this.#diagnostics.warnings.delete(warning);
     // Faults that slow down reads from the network must not delay this task.
@@ -73,6 +84,7 @@ export class RequestQueue {
   processEnded(): void {
     this.#listened.clear();
     this.#held = [];
+    this.#parked.clear();
   }
 
   #release(): void {

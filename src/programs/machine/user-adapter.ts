@@ -114,7 +114,10 @@ export class UserAdapter {
     }
   }
 
-  report(report: Exclude<UserReport, { type: 'held' | 'page' | 'tab' | 'prepared' }>, observe: Observer): void {
+  report(
+    report: Exclude<UserReport, { type: 'held' | 'page' | 'tab' | 'prepared' | 'handler-failed' }>,
+    observe: Observer,
+  ): void {
     if (!this.#hasLoggedIn && (report.type === 'listens' || report.type === 'subscribed')) {
       this.#hasLoggedIn = true;
       this.#diagnostics.loginCount++;

@@ -47,6 +47,8 @@ type Action =
   | { readonly kind: 'screen'; readonly action: 'start-trace' | 'end-trace' }
   /** The fault `slow-handler` begins or ends. */
   | { readonly kind: 'hold'; readonly isOn: boolean }
+  /** While it is on, the next delivery fails. A client listens for this once it has delivered through a callback. */
+  | { readonly kind: 'fail-handler'; readonly isOn: boolean }
   /** A fault of a page begins or ends. Only a page listens for this. */
   | { readonly kind: 'tab'; readonly action: TabAction }
   | {
@@ -86,6 +88,8 @@ type Report =
   | { readonly type: 'page'; readonly answer: PageAnswer }
   /** A message has arrived during a `hold`. */
   | { readonly type: 'held' }
+  /** The delivery of this message has failed, because of `fail-handler`. */
+  | { readonly type: 'handler-failed'; readonly room: string; readonly text: string }
   /** The action of a request `tab` has taken effect. */
   | { readonly type: 'tab'; readonly action: TabAction }
   | {

@@ -3,6 +3,7 @@
  * right user, and reports to that user's observer. A server has one user without an assignment.
  */
 import { defined } from '../../base/assert.ts';
+import { messageIdOf } from '../../contract/bytes/index.ts';
 import type { NodeId, Observer, Operation } from '../../contract/index.ts';
 import type { MachineHost, TabAction } from '../../simulator/index.ts';
 import { recordContractViolation } from '../../simulator/sandbox/guard.ts';
@@ -36,6 +37,7 @@ interface UsersOptions {
 }
 
 interface User {
+  readonly id: NodeId;
   readonly adapter: UserAdapter;
   readonly requests: RequestQueue;
   readonly observe: Observer;
@@ -65,7 +67,8 @@ export class Users {
     for (const [id, adapter] of users) {
       const { device, shared } = adapter.assignment ?? {};
       const deliverOwn = shared && device ? (request: UserRequest) => deliver({ ...request, device }) : deliver;
-      const user = { adapter, requests: new RequestQueue(host, diagnostics, deliverOwn), observe: host.observerOf(id) };
+      const requests = new RequestQueue(host, diagnostics, deliverOwn);
+      const user = { id, adapter, requests, observe: host.observerOf(id) };
       this.#byId.set(id, user);
       this.#byDevice.set(device, user);
     }
@@ -98,6 +101,10 @@ export class Users {
 
   holdMessages(isOn: boolean): void {
     for (const { requests } of this.#byId.values()) requests.add({ kind: 'hold', isOn });
+  }
+
+  failHandler(id: NodeId, isOn: boolean): void {
+    this.#byId.get(id)?.requests.addOnceListened({ kind: 'fail-handler', isOn });
   }
 
   requestTabAction(action: TabAction): void {
@@ -135,8 +142,10 @@ export class Users {
     if (isWorking(report) && !this.#awaitsStart) this.#setup.onTold(this.#program);
     const users = this.#authorsOf(report);
     if (users.length === 0) recordContractViolation('misused', needsDefineClient, undefined);
-    for (const { adapter, requests, observe } of users) {
-      adapter.report(report, observe);
+    for (const { id, adapter, requests, observe } of users) {
+      if (report.type === 'handler-failed') this.#host.onHandlerError(id, messageIdOf(Buffer.from(report.text)));
+      else adapter.report(report, observe);
+      if (report.type === 'failed') this.#host.onClientFailure(id);
       if (report.type === 'listens') requests.onListener(report.kind);
     }
   }

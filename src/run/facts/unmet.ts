@@ -88,11 +88,12 @@ export function unmetExpectations(scenario: Scenario, runCounts: RunCounts): rea
   return unmet;
 }
 
-/** Counts the faults of a rule. A browser tab fault counts only if the page has confirmed it. */
+/** Counts the faults of a rule. A fault of a tab or a handler counts only if the client has confirmed it. */
 function countOfRule(rule: number, { faults, nemesis }: RunCounts): number {
   const injected = nemesis.faultCounts[rule] ?? 0;
   const { verb = '' } = nemesis.rules[rule] ?? {};
-  return classOfFault(verb) === 'tabs' ? Math.min(injected, faults.get(verb) ?? 0) : injected;
+  const needsConfirmation = classOfFault(verb) === 'tabs' || verb === 'handler-error';
+  return needsConfirmation ? Math.min(injected, faults.get(verb) ?? 0) : injected;
 }
 
 /**

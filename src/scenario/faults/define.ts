@@ -14,6 +14,7 @@ export const faultClasses = [
   'network',
   'disconnects',
   'tabs',
+  'handler-errors',
   'deploys',
   'crashes',
   'power-loss',

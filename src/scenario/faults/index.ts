@@ -11,6 +11,7 @@ import { clientFaults } from './kinds/client.ts';
 import { clockFaults } from './kinds/clock.ts';
 import { deployFaults } from './kinds/deploy.ts';
 import { diskFaults } from './kinds/disk.ts';
+import { handlerError } from './kinds/handler.ts';
 import { hold } from './kinds/hold.ts';
 import { linkFaults } from './kinds/link.ts';
 import { nodeFaults } from './kinds/node.ts';
@@ -26,6 +27,7 @@ const records = [
   reset,
   ...clientFaults,
   ...slowdownFaults,
+  handlerError,
   hold,
   ...pageFaults,
   ...clockFaults,

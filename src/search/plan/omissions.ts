@@ -8,7 +8,7 @@ import { groupBy, itemAt } from '../../base/lists.ts';
 import type { CaseBuilder } from './case-builder.ts';
 import type { Kind } from './generators/order.ts';
 import { omittedRaces } from './generators/races.ts';
-import { namedInstancesOf } from './generators/subjects.ts';
+import { hasCallback, namedInstancesOf } from './generators/subjects.ts';
 import type { System } from './generators/system.ts';
 import { maxBytesOf } from './generators/traffic.ts';
 import { largeBytesOf, maxLargeBytes, shorteningsOf } from './parameters.ts';
@@ -23,6 +23,7 @@ export function omissionsOf(builder: CaseBuilder, kinds: readonly Kind[]): reado
     ...omittedRaces(system),
     ...omittedSteps(system),
     ...omittedInstances(system),
+    ...omittedHandlers(system),
     ...(system.pages.length > 0 ? ['browser clients get fewer smoke tests, and no test waits for their timers'] : []),
     ...beyondLimits(builder, kinds),
   ];
@@ -62,6 +63,16 @@ function omittedInstances(system: System): readonly string[] {
     const count = namedInstancesOf(instances).length;
     return count < instances.length ? `only ${count} instances of ${program} are tested individually` : [];
   });
+}
+
+function omittedHandlers(system: System): readonly string[] {
+  if (!system.allows('handler-errors')) return [];
+  const receivers = system.clients.filter(({ hasDelivered }) => hasDelivered);
+  const programs = groupBy(receivers, ({ program }) => program).filter((instances) => !instances.some(hasCallback));
+  return programs.map(
+    ([{ program }]) =>
+      `no handler throws in ${program}: that needs single messages through \`deliver\` of tutti's current library`,
+  );
 }
 
 function beyondLimits(builder: CaseBuilder, kinds: readonly Kind[]): readonly string[] {

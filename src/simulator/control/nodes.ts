@@ -1,6 +1,6 @@
 import { assert, defined } from '../../base/assert.ts';
 import type { ErrorOrigin } from '../../contract/finding-key.ts';
-import type { NodeId, NodeSpec, Observer } from '../../contract/index.ts';
+import type { MessageId, NodeId, NodeSpec, Observer } from '../../contract/index.ts';
 import { missingDetector } from '../../contract/model.ts';
 import { hashString } from '../digest/value-hash.ts';
 import type { FileSystemModel, UnsyncedLoss } from '../disk/context.ts';
@@ -56,6 +56,8 @@ export class NodeControl {
   readonly #deploying = new Set<NodeId>();
   /** The nodes whose new processes run the next version. */
   readonly #upgraded = new Set<NodeId>();
+  /** The users whose handler was asked to fail, and has not failed yet. */
+  readonly #failingHandlers = new Set<NodeId>();
   readonly #nextVersion: NextVersion | undefined;
   #isHealed = false;
 
@@ -157,6 +159,13 @@ export class NodeControl {
       event: () => this.#log.event,
       hasFaultHappened: () => this.#log.counters.all.size > 0,
       countHeldMessage: () => this.#log.counters.count('held-message', undefined, node.id),
+      onHandlerError: (user: NodeId, message: MessageId) => {
+        this.#failingHandlers.delete(user);
+        this.#log.trace({ what: 'handler-error', detail: message }, user);
+        this.#log.counters.count('handler-error', undefined, user);
+        this.#log.observer.handlerFailed(user, message);
+      },
+      onClientFailure: (user: NodeId) => this.#log.observer.clientFailed(user),
       countTabAction: (action: TabAction) => {
         const fault = faultBegunBy(action);
         if (fault !== undefined) this.#log.counters.count(fault, node.id);
@@ -373,6 +382,19 @@ export class NodeControl {
     this.#runner.run(node, 'operation', 'hold', () => node.machine?.kernel.holdMessages?.(isOn));
   }
 
+  /** The user's next delivery fails, unless its process ends first. The fault is counted only then. */
+  failHandler(user: NodeId): void {
+    this.#failingHandlers.add(user);
+    this.#requestHandlerError(user, true);
+  }
+
+  #requestHandlerError(user: NodeId, isOn: boolean): void {
+    const node = this.#node(user).runsOn;
+    if (node.state === 'down') return;
+    this.#log.recordEvent({ what: 'fail-handler', detail: isOn }, user, Number(isOn), 0);
+    this.#runner.run(node, 'operation', 'fail-handler', () => node.machine?.kernel.failHandler?.(user, isOn));
+  }
+
   /** Ends the process, empties the disk and retires the node. */
   wipe(id: NodeId): void {
     const node = this.#node(id);
@@ -422,6 +444,8 @@ export class NodeControl {
    */
   heal(): void {
     this.#isHealed = true;
+    for (const user of this.#failingHandlers) this.#requestHandlerError(user, false);
+    this.#failingHandlers.clear();
     for (const node of this.#participants) {
       if (node.retired) continue;
       for (const slowdown of slowdowns) this.endSlowdown(node.id, slowdown);

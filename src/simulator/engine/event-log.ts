@@ -2,7 +2,14 @@
  * The event log. Every part of the simulator reports its events here. The log numbers them and passes them on to the
  * digest, the tracer, the counters and the observer.
  */
-import type { AnyPacket, ContractViolation, EnvironmentEvents, NodeId, Observations } from '../../contract/index.ts';
+import type {
+  AnyPacket,
+  ContractViolation,
+  EnvironmentEvents,
+  MessageId,
+  NodeId,
+  Observations,
+} from '../../contract/index.ts';
 import type { RunDigest } from '../digest/digest.ts';
 import { DigestTag } from '../digest/value-hash.ts';
 import { type EventKind, eventKinds } from '../events.ts';
@@ -24,6 +31,10 @@ export interface RunObserver extends Observations, EnvironmentEvents {
   /** An operator's command for a program. Commands may overlap. */
   commandStarted(node: NodeId): void;
   commandEnded(node: NodeId): void;
+  /** The fault `handler-error` has hit this message at this client. */
+  handlerFailed(node: NodeId, message: MessageId): void;
+  /** The client library reports a failed step, which ends its connection. */
+  clientFailed(node: NodeId): void;
   /** A step of a program is delayed. Holds may overlap. */
   holdStarted(): void;
   holdEnded(): void;

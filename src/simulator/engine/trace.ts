@@ -73,6 +73,8 @@ export type Happening =
   | Named<'degrade', Slowdown, { readonly costUs: number }>
   | Named<'slowdown-end', Slowdown>
   | Named<'tab', TabAction>
+  | Unnamed<'fail-handler', boolean>
+  | Unnamed<'handler-error', MessageId>
   | Unnamed<'cut' | 'clog' | 'grey' | 'link-restored', Links>
   | Unnamed<'reset', OnConnection & { readonly peer: NodeId }>
   | Named<'disk-fault', DiskEvent, string | undefined>

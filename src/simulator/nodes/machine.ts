@@ -3,7 +3,7 @@
  * has power, even while the process is down, paused or slow. Those faults delay only the tasks of the process.
  */
 import type { ErrorOrigin } from '../../contract/finding-key.ts';
-import type { AnyPacket, Host, NodeId, Observer, Operation, Process } from '../../contract/index.ts';
+import type { AnyPacket, Host, MessageId, NodeId, Observer, Operation, Process } from '../../contract/index.ts';
 import type { SimDisk } from '../disk/disk.ts';
 import type { EffectKind, SocketCall, StepKind } from '../engine/trace.ts';
 import type { TabAction } from '../tab-faults.ts';
@@ -30,6 +30,8 @@ export interface Machine<Packet extends AnyPacket = AnyPacket> extends Process<P
   signal(name: string, restartUs: number): void;
   /** Asks a client program to hold the messages that it receives, or to release them. */
   holdMessages?(isOn: boolean): void;
+  /** Asks a user of a client program to fail its next delivery, or takes that back. */
+  failHandler?(user: NodeId, isOn: boolean): void;
   requestTabAction?(action: TabAction): void;
   /** Called before the workload and the faults begin, if the run has waited for its programs. */
   endStartup?(): void;
@@ -77,6 +79,10 @@ export interface MachineHost<Packet extends AnyPacket = AnyPacket> extends Host<
   /** Whether any fault has happened in the run, on any node. Only for reports. */
   hasFaultHappened(): boolean;
   countHeldMessage(): void;
+  /** The user's handler has failed for this message, as `failHandler` has asked. */
+  onHandlerError(user: NodeId, message: MessageId): void;
+  /** A step of the user's client library has failed, which ends its connection. */
+  onClientFailure(user: NodeId): void;
   /** The page has performed a requested action. */
   countTabAction(action: TabAction): void;
   /** An operator's command runs for a user of the machine, until the returned function is called. */

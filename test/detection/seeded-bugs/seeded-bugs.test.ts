@@ -69,6 +69,7 @@ const seededBugs: Readonly<Record<string, SeededBug>> = {
   'clock-steps-back': { in: 'clock-steps-back/store', finds: 'out-of-order' },
   'write-fails': { in: 'write-fails/store', finds: 'lost', needsFinalCrash: true },
   kicks: { in: 'kicks/client', finds: 'unexpected', shape: 'editable' },
+  'handler-throws': { in: 'handler-throws/client', finds: 'stuck' },
   changes: { in: 'is-away+changes', finds: 'diverged', shape: 'editable' },
   joins: { in: 'joins/client', finds: 'stuck' },
   'leaves-and-returns': { in: 'leaves-and-returns/client', finds: 'not-delivered' },
@@ -157,6 +158,7 @@ it('the smoke tests cut the fan-out of a server', () => {
 
 it.each([
   ['all-send-at-once', 'ignores-busy', 'lost'],
+  ['handler-throws', 'stops-draining', 'late'],
   ['growing-silences', 'drops-idle', 'not-delivered'],
   ['growing-silences', 'refresh-unsubscribes', 'not-delivered'],
 ])('the smoke test %s also exposes %s', (generator, mistake, kind) => {

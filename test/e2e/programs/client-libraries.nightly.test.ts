@@ -228,6 +228,44 @@ function suite(command: object): void {
     expect(result.faults.get('held-message')).toBeGreaterThan(0);
   });
 
+  describe('a handler error', () => {
+    const faults = [{ at: '200ms', 'handler-error': 'c2' }];
+
+    it.each([
+      ['library', { outcome: 'passed', tolerated: 1, logins: 1 }],
+      ['library tries-again', { outcome: 'passed', tolerated: 0, logins: 1 }],
+      ['library exits', { outcome: 'passed', tolerated: 0, logins: 2 }],
+      ['library gives-up', { outcome: expect.stringContaining('stuck'), logins: 1 }],
+      ['callback', { outcome: 'passed', tolerated: 0, logins: 2 }],
+      ['callback sdk', { outcome: 'passed', tolerated: 0, logins: 2 }],
+    ])('comes once, and reconnects only if it ends `receive` or the process: %s', (traits, expected) => {
+      const result = run(command, `${traits} counts-logins`, { faults });
+      const { tolerated } = result.counts.ledger;
+      const logins = result.sometimes.get('login-c2');
+      expect({ outcome: outcomeOf(result), tolerated, logins }).toMatchObject(expected);
+      expect(result.faults.get('handler-error')).toBe(1);
+    });
+
+    it.each([
+      ['library', ['c5']],
+      ['library exits', []],
+    ])('hits one virtual user: %s', (traits, receivers) => {
+      const clients = { client: { ...clientOf(command, traits), count: 2, users: 6 } };
+      const result = run(command, traits, { faults: [{ at: '200ms', 'handler-error': 'c5' }] }, clients);
+      expect(outcomeOf(result)).toBe('passed');
+      expect(result.faults.get('handler-error')).toBe(1);
+      expect(result.counts.ledger.toleratedLosses.map(({ receiver }) => receiver)).toEqual(receivers);
+    });
+
+    // Go has no generators.
+    it.each(['list', ...('exec' in command && command.exec === './main' ? [] : [''])])(
+      'is an error in the scenario of a client without a callback: %s',
+      (traits) => {
+        expect(() => run(command, traits, { faults })).toThrow('handler-error needs a client that passes single');
+      },
+    );
+  });
+
   it.each([
     ['list', 'passed'],
     ['list stays-pending', 'lost'],

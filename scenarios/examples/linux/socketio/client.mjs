@@ -8,6 +8,6 @@ defineClient({
   connect: () => io('http://server:3000', { transports: ['websocket'], ackTimeout: 5000, forceNew: true }),
   send: (socket, { text }) => socket.emitWithAck('say', text),
   async receive(socket, { deliver }) {
-    socket.on('said', (text) => deliver({ text }));
+    socket.on('said', (text) => deliver({ text }).catch(console.log));
   },
 });

@@ -65,7 +65,7 @@ export interface Cause<Name extends string = string> extends PlanGenerator<Name>
   readonly cutsFanOuts?: true;
   /** The fault delays messages but loses none. No step triggers it, because the races hold each step. */
   readonly onlyDelays?: true;
-  /** The event is a request such as a join, not a fault, so a send or a disk call cannot trigger it. */
+  /** The event is a request that a client performs later, such as a join, so a send or a disk call cannot trigger it. */
   readonly isRequest?: true;
   /** The fault changes the system permanently, so it is injected only once, in the last test of a run. */
   readonly isFinal?: true;

@@ -19,6 +19,7 @@ import {
   directedLinks,
   disks,
   endsOf,
+  handlers,
   mostServers,
   pages,
   type Subject,
@@ -279,6 +280,38 @@ export const restarts = defineEvent({
   begin: ({ script }, { target }, forUs) => script.fault({ verb: 'crash', target, forUs }),
 });
 
+/**
+ * The affected clients only receive, because a client whose send fails reconnects, and that could repair a library whose
+ * loop the error has ended.
+ */
+function failHandlers({ script, system }: Context, { target, nodes }: Subject): void {
+  const spared = system.senders.find(({ client }) => !nodes.includes(client)) ?? system.senders[0];
+  for (const client of nodes) if (client !== spared?.client) script.silence(client);
+  script.fault({ verb: 'handler-error', target });
+}
+
+const handlerThrows = defineEvent({
+  name: 'handler-throws',
+  seededBug: 'a client stays marked as busy after its handler has thrown, and hands out no further message',
+  classes: ['handler-errors'],
+  isRequest: true,
+  subjects: handlers,
+  lengthUs: noOutage,
+  // The phase waits for the error, so it needs a message.
+  begin(context, subject) {
+    failHandlers(context, subject);
+    context.script.send(context.system.senders);
+  },
+  // The second error hits the first message of a burst. No later message wakes a library that has left the rest waiting.
+  expose(context, subject) {
+    const { script, system, parameters } = context;
+    script.talk(system.senders);
+    script.optional(() => failHandlers(context, subject));
+    script.send(system.senders, { count: parameters.count, everyTrips: 0 });
+    script.until('delivered');
+  },
+});
+
 export const events = [
   reconnects,
 
@@ -493,6 +526,8 @@ export const events = [
   }),
 
   kicks,
+
+  handlerThrows,
 
   defineEvent({
     name: 'reloads',

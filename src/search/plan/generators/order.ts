@@ -76,7 +76,8 @@ function placeOf(cause: Cause): number {
 
 /**
  * Whether a kind with at most one fault gets a variant in which messages are edited and deleted. Three groups do not:
- * - tests of requests such as a leave or a kick, because those may remove the sender from its room;
+ * - tests of requests such as a leave or a kick, because those may remove the sender from its room, and of handlers
+ *   that throw, because only a list shows a change;
  * - the races, which have their own edits;
  * - the test with similar room names, because each room would need its own messages to edit.
  */

@@ -90,6 +90,8 @@ const firstRound: readonly Priority[] = [
   { kind: 'holds-a-message', smoke: 'each-program' },
   { kind: 'is-down-in-a-cold-start', smoke: 'each-program' },
 
+  { kind: 'handler-throws', smoke: 'each-program' },
+
   { kind: 'loses-power', smoke: 'each-program', hitsDistinctInstances: true },
   { kind: 'loses-power-in-a-write', smoke: 'each-program' },
   { kind: 'loses-power-twice', smoke: 'each-program', needsDisk: true },

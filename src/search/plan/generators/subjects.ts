@@ -178,6 +178,24 @@ export function pages(system: System): readonly Subject[] {
   return victimsOf(system, isPage).map((nodes) => clientSubject([nodes.find(sends) ?? itemAt(nodes, 0)]));
 }
 
+export function hasCallback({ requests }: ProfiledNode): boolean {
+  return requests.includes('fail-handler');
+}
+
+/**
+ * Targets the clients that get their messages through a callback. In a work queue these are all workers of a program,
+ * because any of them may get the jobs, and one that works would hide the others. An error may end the process, so a
+ * peer is a target only if the model lets it restart.
+ */
+export function handlers(system: System): readonly Subject[] {
+  const mayRestart = system.scenario.model.failures === 'crash-recovery';
+  const applies = (node: ProfiledNode) => hasCallback(node) && (mayRestart || !node.isPeer);
+  if (!system.isQueue) return oneClient(system, applies);
+  return programsOf(system.clients)
+    .filter((instances) => instances.some(applies))
+    .map(clientSubject);
+}
+
 /**
  * Targets the consumers of a work queue, which count as part of the service. Under traffic, the fault hits a consumer
  * that has just received a job.

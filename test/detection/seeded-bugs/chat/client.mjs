@@ -3,6 +3,7 @@ import { EventEmitter, on } from 'node:events';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { defineClient, Rejected } from 'tutti/user';
 import { connect } from './link.mjs';
+import { mailboxOf } from './mailbox.mjs';
 import { has, hasForm } from './mistake.mjs';
 
 const fronts = process.env.FRONTS.split(' ');
@@ -71,11 +72,12 @@ async function send({ device, link }, { room, id, text }) {
 async function receive({ link, inbox, skipsTo }, { room, after = 0, signal, deliver }) {
   const messages = on(inbox, room, { signal });
   link.send({ type: 'subscribe', room, after: Math.max(after, skipsTo) });
-  for await (const [{ text, position }] of messages) {
+  const post = mailboxOf(async ({ text, position }) => {
     const handle = () => deliver({ text, cursor: position });
     if (!has('holds-a-message')) await handle();
     else if (await Promise.race([handle(), sleep(10_000, 'late')])) await handle();
-  }
+  });
+  for await (const [message] of messages) post(message);
 }
 
 defineClient({ connect: logIn, send, receive, retry: true, pipeline: !hasForm('throttled'), timeoutMs: 8_000 });

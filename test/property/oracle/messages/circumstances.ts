@@ -6,7 +6,7 @@ import type { FaultPlace, HistoryFact } from '../../../../src/checker/index.ts';
 import type { Choices } from '../choices.ts';
 import type { Delivery, Events } from './anomalies.ts';
 import { awaitedMisses } from './oracle.ts';
-import { recoveryLimitUs, room } from './system.ts';
+import { calmMessages, recoveryLimitUs, room } from './system.ts';
 import { type Setting, viewOf } from './view.ts';
 
 interface Scene {
@@ -44,7 +44,7 @@ function near(scene: Scene): number {
   return Math.max(events.findLastIndex(({ type }) => type === 'contact') + 1, 1, Math.min(index, endOf(events)));
 }
 
-function faultAt(place: FaultPlace & { name: string; stepUs?: number }): readonly HistoryFact[] {
+function faultAt(place: FaultPlace & { name: string; stepUs?: number; message?: string }): readonly HistoryFact[] {
   return [
     { type: 'fault', ...place },
     { type: 'recovered', ...place },
@@ -157,4 +157,13 @@ export function withDeclaredLoss(scene: Scene): Events {
   const fault = choices.once(2) ? faultAt({ scope: 'crash', node: 9, name: 'later' }) : [];
   const repair = choices.once(2) ? [{ type: 'delivered', node, room, message, content: 'as sent' } as const] : [];
   return insert(events, index, [{ type: 'declared-lost', messages: [message] }, ...fault, ...repair]);
+}
+
+/** The handler fails for the message of the anomaly at its client, or for another message, or at another client. */
+export function withHandlerError(scene: Scene): Events {
+  const { target, choices } = scene;
+  const node = choices.once(3) ? 1 + choices.below(4) : target.node;
+  const message = choices.once(3) ? choices.pick(calmMessages)! : target.message;
+  const error = faultAt({ scope: 'client', node, name: 'handler-error', onlyDelays: true, message });
+  return insert(scene.events, Math.max(near(scene), sendIndexOf(scene) + 1), error);
 }

@@ -6,6 +6,7 @@ import {
   earlierOfSender,
   endsInTime,
   faultsOn,
+  handlerErrors,
   isOverdue,
   isOwnExit,
   lossyFaults,
@@ -81,6 +82,7 @@ function ofGuarantees(view: View, miss: Miss): readonly Exemption[] {
     ...byFaults(view, message, 'not-persisted', to === 'connected' ? [] : crashes),
     ...byFaults(view, message, 'at-most-once', delivery === 'at-most-once' ? lossy : []),
     ...byFaults(view, message, 'clock-step', steps),
+    ...byFaults(view, message, 'handler-error', handlerErrors(view, message.id, receivers[0]!.node)),
   ];
 }
 
@@ -250,7 +252,7 @@ export function exemptionsOfUnread(view: View, message: Message, read: Position)
 }
 
 /** For a message that is delivered again right after the history `view`. */
-export function exemptionsOfRepeat(view: View, id: string): readonly Exemption[] {
+export function exemptionsOfRepeat(view: View, id: string, client: number): readonly Exemption[] {
   const { guarantees, sessions, restarts } = view;
   const message = view.messages.find((each) => each.id === id)!;
   const holders = sessions.filter(({ got }) => got.some((each) => each.message === id));
@@ -258,12 +260,13 @@ export function exemptionsOfRepeat(view: View, id: string): readonly Exemption[]
     left.seq !== end.seq ||
     restarts.some((each) => each.node === node && each.seq > message.seq) ||
     subscriptions.some(({ until }) => until.seq > message.seq && followsFailedSend(view, node, until));
+  if (handlerErrors(view, id, client).length > 0) return [{ reason: 'handler-error' }];
   if (guarantees.delivery !== 'at-least-once') return [];
   if (guarantees.to !== 'one' || message.abandonedSeq !== end.seq || holders.some(hasQuit))
     return [{ reason: 'at-least-once' }];
   const route = { message, receivers: sessions.filter(({ isProducer }) => !isProducer) };
-  const faults = faultsOn(view, route).filter(
-    (fault) => fault.stepUs !== undefined || (endsInTime(fault, message) && mayLast(view, route, fault)),
-  );
+  const faults = faultsOn(view, route)
+    .filter((fault) => fault.message === undefined)
+    .filter((fault) => fault.stepUs !== undefined || (endsInTime(fault, message) && mayLast(view, route, fault)));
   return [...byFaults(view, message, 'at-least-once', faults), ...when(!view.setting.listsAllFaults, 'faults-unknown')];
 }

@@ -39,6 +39,11 @@ export function faultsOn(view: View, route: Route): readonly Fault[] {
   return view.faults.filter((fault) => hits(view, fault, clientsOn(route)));
 }
 
+/** The errors of the client's handler for this message. In a queue, those of all workers. */
+export function handlerErrors({ faults, guarantees }: View, id: string, client: number): readonly Fault[] {
+  return faults.filter(({ message, node }) => message === id && (node === client || guarantees.to === 'one'));
+}
+
 /** Whether a server has exited without a recent fault of a server that it reaches. */
 export function isOwnExit(view: View, { name, node, from }: Fault): boolean {
   if (name !== 'exit') return false;

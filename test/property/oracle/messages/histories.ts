@@ -11,7 +11,7 @@ import { withCauses } from '../../../support/results.ts';
 import { runs } from '../../runs.ts';
 import { type Choices, choicesOf } from '../choices.ts';
 import { anomalies, type Delivery, plant, renumbered } from './anomalies.ts';
-import { circumstances, retentionUs, withContacts, withDeclaredLoss } from './circumstances.ts';
+import { circumstances, retentionUs, withContacts, withDeclaredLoss, withHandlerError } from './circumstances.ts';
 import { latencyLimitUs, recoveryLimitUs, System } from './system.ts';
 import type { Setting } from './view.ts';
 
@@ -70,6 +70,8 @@ export function* damagedHistories(guarantees: Guarantees) {
     if (!setting.hasTimes) events = events.map((event) => ({ ...event, atUs: 0 }));
     for (const add of Object.values(circumstances))
       if (choices.once(7)) events = renumbered(add({ events, target, setting, choices }));
+    const ofHandler = choicesOf([guarantees, seed, 'handler']);
+    if (ofHandler.once(7)) events = renumbered(withHandlerError({ events, target, setting, choices: ofHandler }));
     if (choices.once(4)) events = renumbered(withDeclaredLoss({ events, target, setting, choices }));
     if (!setting.isFinished) events = events.slice(0, Math.max(1, events.length - choices.below(30)));
     yield { seed, events, setting };

@@ -45,7 +45,7 @@ function judgeRepeats(view: View, { id, arrivals }: Message, expected: Expected)
   const ofQueue = arrivals.toSorted((a, b) => a.seq - b.seq);
   const groups = guarantees.to === 'one' ? [ofQueue] : sessions.flatMap(({ incarnations }) => incarnations);
   for (const repeat of groups.flatMap((got) => got.filter(({ message }) => message === id).slice(1))) {
-    const reasons = reasonsOf(exemptionsOfRepeat(before(view, repeat), id));
+    const reasons = reasonsOf(exemptionsOfRepeat(before(view, repeat), id, repeat.node));
     if (reasons.length === 0) expected.add('duplicated', id);
     else expected.exempt('duplicated', id, reasons);
   }

@@ -1,5 +1,6 @@
 /** The order that the guarantees demand of each pair of messages, and the pairs that a client got the other way round. */
 import { isSubscriber } from './exemptions.ts';
+import { handlerErrors } from './faults.ts';
 import { type Event, end, type Message, type View } from './view.ts';
 
 type Relation = (a: Message, b: Message) => boolean;
@@ -36,7 +37,10 @@ function sequencesOf(view: View, unordered: readonly Event[]): readonly Readonly
     const isOrdered = (each: Event<'delivered'>) =>
       incarnations[0]!.includes(each) || (!allowsMissedMessages && isExpected(each));
     const firsts = got.filter((each) => each === got.find(({ message }) => message === each.message));
-    return [...incarnations.slice(1), firsts.filter((each) => isOrdered(each) && !unordered.includes(each))];
+    const isRetry = ({ message, seq }: Event<'delivered'>) =>
+      handlerErrors(view, message, node).some(({ from }) => from.seq < seq);
+    const all = [...incarnations.slice(1), firsts.filter((each) => isOrdered(each) && !unordered.includes(each))];
+    return all.map((list) => list.filter((each) => !isRetry(each)));
   });
   // A read that may begin with the retry of an expired message has no order.
   const hasRetries = guarantees.delivery === 'at-least-once' && guarantees.history !== 'all';

@@ -109,11 +109,11 @@ export function viewOf(events: readonly HistoryEvent[], setting: Setting) {
   });
 
   const faults = all('fault').map((from) => {
-    const { scope, node, peers, name, onlyDelays = false, stepUs } = from;
+    const { scope, node, peers, name, onlyDelays = false, stepUs, message } = from;
     const isAtPlace = (other: Event<'recovered'>) =>
       other.scope === scope && other.node === node && other.name === name;
     const until: Position = all('recovered').find((other) => other.seq > from.seq && isAtPlace(other)) ?? end;
-    return { scope, node, peers, name, onlyDelays, stepUs, from, until };
+    return { scope, node, peers, name, onlyDelays, stepUs, message, from, until };
   });
   // The union of the holds does not depend on which end belongs to which start.
   const holds = all('hold-started').map((from, nth) => ({ from, until: all('hold-ended')[nth] ?? end }));

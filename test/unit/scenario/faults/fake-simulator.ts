@@ -92,6 +92,7 @@ export class FakeSimulator implements SimulatorControl {
     upgrade: (id) => this.#note('upgrade', [id]),
     restartUpgraded: (id) => this.#note('upgrade', [id]),
     connectionsBetween: () => [],
+    failHandler: (id) => this.#note('fail-handler', [id]),
     resetConnection: (id) => this.#note('reset', [id]),
     crash: (id) => void this.#set(id, 'down', 'crash'),
     restart: (id) => {
