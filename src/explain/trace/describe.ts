@@ -55,8 +55,6 @@ export function describeEvent(entry: TraceEntry, nameOf: NameOf): string {
       return `${node} ${describeSocketCall(entry, other)}`;
     case 'data-loss':
       return `${node} loses ${describeLostData(entry.detail)}`;
-    case 'disk-damage':
-      return `the disk of ${node} reports a successful sync, but makes nothing durable`;
     case 'detection':
       return `${node} learns that ${nameOf(entry.detail.crashed)} has crashed`;
     case 'timer':
@@ -94,11 +92,9 @@ export function describeEvent(entry: TraceEntry, nameOf: NameOf): string {
     case 'slowdown-end':
       return describeSlowdown(entry, node);
     case 'fail-handler':
-      return `the handler of ${node} will ${entry.detail ? '' : 'not '}fail for its next message`;
     case 'handler-error':
-      return `${node}'s handler throws for ${printable(entry.detail)}`;
     case 'tab':
-      return `${node} ${tabPhrases[entry.name]}`;
+      return describeClientFault(entry, node);
     case 'wipe':
       return `the disk of ${node} is wiped${describeInterruption(entry.interruption)}, and ${node} never comes back`;
     case 'retire':
@@ -108,11 +104,11 @@ export function describeEvent(entry: TraceEntry, nameOf: NameOf): string {
     case 'cut':
     case 'clog':
     case 'grey':
-      return `links are ${linkStateOf(entry)}: ${describeLinks(entry.detail, nameOf)}`;
     case 'link-restored':
-      return `a link fault ends: ${describeLinks(entry.detail, nameOf)}`;
+      return `${describeLinkChange(entry)}: ${describeLinks(entry.detail, nameOf)}`;
     case 'reset':
       return `the network resets ${node}'s end of a connection to ${nameOf(entry.detail.peer)}`;
+    case 'disk-damage':
     case 'disk-fault':
       return describeDiskFault(entry, node);
     case 'heal':
@@ -201,8 +197,20 @@ function describeDiskOperation({ name, detail, diskArguments: [file] }: EntryOf<
   return `the disk ${detail === undefined ? `completes a ${operation}` : `fails a ${operation} (${detail})`}`;
 }
 
-function describeDiskFault({ name, detail }: EntryOf<'disk-fault'>, node: string): string {
+function describeClientFault(entry: EntryOf<'fail-handler' | 'handler-error' | 'tab'>, node: string): string {
+  if (entry.what === 'tab') return `${node} ${tabPhrases[entry.name]}`;
+  if (entry.what === 'handler-error') return `${node}'s handler throws for ${printable(entry.detail)}`;
+  return `the handler of ${node} will ${entry.detail ? '' : 'not '}fail for its next message`;
+}
+
+function describeLinkChange(entry: EntryOf<'cut' | 'clog' | 'grey' | 'link-restored'>): string {
+  return entry.what === 'link-restored' ? 'a link fault ends' : `links are ${linkStateOf(entry)}`;
+}
+
+function describeDiskFault({ name, detail }: EntryOf<'disk-fault' | 'disk-damage'>, node: string): string {
   switch (name) {
+    case 'lying-sync':
+      return `the disk of ${node} reports a successful sync, but makes nothing durable`;
     case 'stall':
       return `the disk of ${node} stalls`;
     case 'stall-end':

@@ -206,7 +206,16 @@ describe('the dependencies', () => {
 
 it('the first scenario of an application has no disk errors and no POSIX power loss', async () => {
   const { chaos } = await proposal({ chat, db });
-  expect(chaos).toEqual(['network', 'disconnects', 'tabs', 'deploys', 'crashes', 'power-loss', 'clocks']);
+  expect(chaos).toEqual([
+    'network',
+    'disconnects',
+    'tabs',
+    'handler-errors',
+    'deploys',
+    'crashes',
+    'power-loss',
+    'clocks',
+  ]);
 });
 
 it('gives a page the addresses that a real browser uses', async () => {
