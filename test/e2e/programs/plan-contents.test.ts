@@ -90,7 +90,8 @@ describe('a plan', () => {
       plan.parts.flatMap((part) => part.generators.map(({ name }) => name)),
     );
     const all = Object.values(generators).flatMap((own) => own.map(({ name }) => name));
-    expect(all.filter((name) => !used.includes(name))).toEqual(['at-a-rare-branch']);
+    // This system marks no rare branch, and its clients have no callback.
+    expect(all.filter((name) => !used.includes(name))).toEqual(['handler-throws', 'at-a-rare-branch']);
   });
 
   it('lets each event meet each condition, in both orders', () => {
