@@ -34,13 +34,13 @@ export function blockOf(report: FailureReport, facts: readonly Fact[] = [], hasA
   const race = needs?.holds && evidence.race;
   const title = race ? `${titleOf(finding, guarantees)} when ${race.pair} overlap` : block.title;
   const skew =
-    needs?.skewUs && `a skew of the clocks, here up to ${formatDuration(needs.skewUs)}: the case passes without it`;
-  return { ...block, title, facts: [...block.facts, ...fact('Needs', skew ? [skew] : []), ...facts] };
+    needs?.skewUs && `have a skew of up to ${formatDuration(needs.skewUs)}, and the same case passes without it`;
+  return { ...block, title, facts: [...block.facts, ...fact('Clocks', skew ? [skew] : []), ...facts] };
 }
 
 /** The facts that a command has added to a block. The others come from its evidence. */
 export function commandFactsOf({ facts }: FindingBlock): readonly Fact[] {
-  return facts.filter(({ label }) => !['Trace', 'Backlog', 'Fix', 'Needs'].includes(label));
+  return facts.filter(({ label }) => !['Trace', 'Backlog', 'Fix', 'Clocks'].includes(label));
 }
 
 function rankedPartsOf({ steps, custody, connections, stateTable }: Evidence): readonly Ranked[] {

@@ -68,7 +68,7 @@ export function connectionNotesOf(scope: Scope, ended: readonly EndedConnection[
  * Whether the message has reached one end of the connection, and was expected at the other. That is so on the path of an
  * earlier message, at the target, and where a subscriber has connected to a node that has the message.
  */
-function isOfMissingHop(scope: Scope, { opener, acceptor }: Connection): boolean {
+function isOfMissingHop(scope: Scope, { opener, acceptor, endIndex: end }: EndedConnection): boolean {
   const { graph, path, target, links, missingLink, isMissing, hasWorked, endIndex } = scope;
   if (!isMissing) return false;
   if (path === undefined) return graph.isAt(opener, target);
@@ -79,7 +79,9 @@ function isOfMissingHop(scope: Scope, { opener, acceptor }: Connection): boolean
     (graph.isAt(node, path.sender) && (node !== target || path.hops.length === 0)) ||
     path.hops.some(({ to, readIndex = endIndex }) => to === node && readIndex < endIndex && !graph.isAt(to, target));
   if (hasMessage(opener) === hasMessage(acceptor)) return false;
-  if (!hasWorked) return hasMessage(acceptor) || graph.isClient(opener);
+  // A pool closes its idle connections by itself.
+  const isReleased = graph.at(end).node === opener && graph.at(end).name === 'close';
+  if (!hasWorked) return graph.isClient(opener) || (hasMessage(acceptor) && !isReleased);
   return links.some(({ ends }) => isOn(ends));
 }
 

@@ -138,7 +138,6 @@ function tellingWriteAt({ graph }: Scope, index: number): Transfer | undefined {
 }
 
 const diskTiers: Partial<Record<EntryOf<'disk'>['name'], Tier>> = {
-  write: Tier.near,
   rename: Tier.near,
   sync: Tier.far,
 };
@@ -150,7 +149,10 @@ function tierOfStep({ graph }: Scope, { holdIndex }: Race, index: number): Tier 
   if (entry.what === 'hold' || operationOf(entry)?.kind === 'disconnect') return Tier.message;
   // A database makes dozens of disk calls for one request.
   const isOfHeldDisk = hold.name === 'disk' && hold.node === entry.node;
-  if (entry.what === 'disk') return isOfHeldDisk ? Tier.message : diskTiers[entry.name];
+  if (entry.what === 'disk' && isOfHeldDisk) return Tier.message;
+  if (entry.what === 'disk' && entry.name === 'write')
+    return graph.idsIn(entry.diskArguments[2]).length > 0 ? Tier.near : undefined;
+  if (entry.what === 'disk') return diskTiers[entry.name];
   if (entry.what !== 'socket' || graph.isOnlyClient(entry.node)) return undefined;
   const connection = connectionsOf(graph).get(entry.detail.connection);
   const end = connection?.indices.find((each) => {

@@ -239,7 +239,8 @@ function occurrencesOf(scope: Scope, alike: readonly Transfer[]): readonly Occur
   const changed = alike.find((write) => write.index > last.index && textOf(write) !== textOf(last));
   const isSameAsLast = (write: Transfer) => textOf(write) === textOf(last) && write.connection === last.connection;
   const chosen = [...around.filter((write) => write === last || !isSameAsLast(write)), ...(changed ? [changed] : [])];
-  const rowOf = (write: Transfer) => textOf(write) + describeLoss(scope.graph, write);
+  // A row has the number of its connection, so equal writes on another one are only similar.
+  const rowOf = (write: Transfer) => `${write.connection} ${textOf(write)} ${describeLoss(scope.graph, write)}`;
   const isRepeat = chosen.length === 1 && alike.every((write) => rowOf(write) === rowOf(last));
   return chosen.map((write) => {
     const count = write === last && alike.length > chosen.length ? alike.length : 1;

@@ -168,8 +168,8 @@ describe('the clocks', () => {
   };
 
   it('are not named for a healthy skew, unless the case has passed without it', () => {
-    expect(blockWith(5_000)).not.toMatch(/clock/);
-    expect(blockWith(5_000, { skewUs: 5_000 })).toMatch(/Needs +a skew of the clocks, here up to 5ms/);
+    expect(blockWith(5_000)).not.toMatch(/clock/i);
+    expect(blockWith(5_000, { skewUs: 5_000 })).toMatch(/Clocks +have a skew of up to 5ms/);
   });
 
   it('have a row and a place in the title if they are a fault', () => {

@@ -122,6 +122,12 @@ describe('what else happened', () => {
   });
 });
 
+it('equal requests on two connections are not called a repetition', () => {
+  const third = socket(c2, server, 3);
+  const again = [first.call(c2, 'close'), second.connect, second.asks('hello'), third.connect, third.asks('hello')];
+  expect(factsAfter([...again, uploaded('c1-2'), idle], stuck)).toMatch(/hello.* \(1 of 2\)/);
+});
+
 describe('the requests of an ended connection', () => {
   const notesAfter = (...steps: Steps) =>
     evidenceOf([passed('c1-1'), idle, ...steps, uploaded('c1-2'), idle], stuck).connections.map(
@@ -164,6 +170,13 @@ describe('the requests of an ended connection', () => {
     const cleanup = [backend.connect, ...backend.asks('delete expired')];
     const steps = [cleanup, passed('c1-1'), idle, restart(db), uploaded('c1-2'), idle];
     expect(evidenceOf(steps, missed).connections.filter(({ text }) => text.includes('wrote'))).toEqual([]);
+  });
+
+  it('are not listed for a connection that a pool has released', () => {
+    const [other, idleOne] = [socket(c1, db), socket(server, db, 2)];
+    const stored = [asked('c1-2'), other.connect, ...other.asks(text('c1-2'))];
+    const steps = [idleOne.connect, idleOne.asks('count rows'), stored, idle, idleOne.call(server, 'close'), idle];
+    expect(factsAfter(steps, { ...missed, nodes: [c2, server] })).not.toContain('server wrote');
   });
 
   it('are listed between servers too', () => {
