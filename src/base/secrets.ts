@@ -110,7 +110,11 @@ class Masker {
     if (this.#search !== undefined) return this.#search;
     // Reports split a private key into its lines, and V8 limits the size of a pattern.
     const lines = this.#secrets.values.flatMap((value) => value.match(/.{1,1000}/g) ?? []);
-    this.#search = new ValueSearch(lines.map((line) => line.trim()).filter((line) => !isCommon(line)));
+    // The first word of a foreign message becomes its id.
+    const firstWords = lines.flatMap((line) => /^\S{12,}(?= )/.exec(line)?.[0] ?? []);
+    this.#search = new ValueSearch(
+      [...lines, ...firstWords].map((line) => line.trim()).filter((line) => !isCommon(line)),
+    );
     return this.#search;
   }
 }

@@ -137,7 +137,7 @@ function describeReport(
       const [, position, { id, bytes }] = detail;
       // The id of a foreign text is only its first word.
       const text = Buffer.from(bytes).toString();
-      const isForeign = !graph.paths.has(id) && !graph.trace.lacksSends && text.startsWith(id);
+      const isForeign = !graph.paths.has(id) && !graph.trace.lacksSends;
       if (isForeign) return `delivers ${escapeInvisible(JSON.stringify(shorten(text, maxTextLength)))}`;
       const first = graph.paths.get(id)?.deliveries.find((each) => each.node === node);
       const isRepeat = first !== undefined && first.index < index && !graph.showsList(node);

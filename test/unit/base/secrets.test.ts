@@ -56,6 +56,11 @@ it('keeps a message id under the name of a credential', () => {
   expect(masked(withIds, '{"clientToken":"c1-2","token":"c1-23"}')).toBe('{"clientToken":"c1-2","token":"*****"}');
 });
 
+it('masks the long first word of a secret, which is the id of a foreign message', () => {
+  const phrases = lazySecrets(() => ['correcthorsebattery 42', 'correct horse battery']);
+  expect(masked(phrases, 'correct correcthorsebattery')).toBe(`correct ${'*'.repeat(19)}`);
+});
+
 // In quadratic time, none of these would end.
 it.each(['key', 'token=', 'token:[', 'token:"a",', '"auth",', ' pw:a', 'cookie:', '\\', ' '])(
   'reads a megabyte of %j',
