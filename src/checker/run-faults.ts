@@ -1,6 +1,8 @@
 /** Translates the faults and network traffic of a simulated run to events of the message checker. */
+
 import type { LinkOutage, MessageId, NodeId, Operation, Property } from '../contract/index.ts';
 import type { FaultPlace, HistoryFact } from './messages/events.ts';
+import { handlerReactionUs } from './messages/fault-log.ts';
 import type { RunFacts } from './run-facts.ts';
 
 /**
@@ -95,11 +97,11 @@ export class RunFaults implements Property {
     this.#add({ type: 'recovered', ...place });
   }
 
-  /** A client may give up its connection once after a handler error, within the latency limit. That is a disconnect. */
+  /** A client may give up its connection once soon after a handler error. That is a disconnect. */
   clientFailed(node: NodeId): void {
     const errorUs = this.#handlerErrorsUs.get(node);
     this.#handlerErrorsUs.delete(node);
-    if (errorUs === undefined || this.#facts.nowUs() - errorUs >= this.#facts.deadlines.deliveryUs) return;
+    if (errorUs === undefined || this.#facts.nowUs() - errorUs >= handlerReactionUs) return;
     const place = { name: 'reconnect', scope: 'client', node } as const;
     this.#add({ type: 'fault', ...place });
     this.#add({ type: 'recovered', ...place });

@@ -18,6 +18,9 @@ import { Holds } from './holds.ts';
 import type { MessageStore } from './message-store.ts';
 import { type Interval, type MessageCheckerOptions, type MessageRecord, never, type Receiver } from './records.ts';
 
+/** A client's exit or reconnect is its reaction to a handler error only within this time. */
+export const handlerReactionUs = 5_000_000;
+
 export interface Fault extends Interval, FaultPlace {
   readonly name: string;
   /** Whether this is a program exit that no injected fault explains. Such an exit cannot justify a lost message. */
@@ -228,7 +231,7 @@ export class FaultLog {
   /** The error of one virtual user may end the process of all. */
   #followsHandlerError(machine: NodeId, atUs: number): boolean {
     return [...this.#handlerErrors.keys()].some(({ node = 0, startUs = 0 }) => {
-      const isRecent = startUs <= atUs && atUs < startUs + this.#options.recoveryLimitUs;
+      const isRecent = startUs <= atUs && atUs < startUs + handlerReactionUs;
       return isRecent && this.#machineOf(node) === machine;
     });
   }

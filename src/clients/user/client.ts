@@ -399,6 +399,15 @@ export class Client<Connection, Cursor> {
       this.#unsubscribe(session, [room]);
     };
     let hasHandlerFailed = false;
+    const deliver = (message: Incoming<Cursor>): Promise<void> => {
+      const report = async () => {
+        if (!(await this.#deliver(session, room, message))) await new Promise(() => {});
+      };
+      if (!isMessage(message) || isDiscarding(session, room)) return report();
+      return this.#handler.handle({ room, message, callee: deliver }, report, () => {
+        hasHandlerFailed = true;
+      });
+    };
     try {
       const receiving = this.#definition.receive(connection, {
         room,
@@ -410,15 +419,7 @@ export class Client<Connection, Cursor> {
           session.subscribedRooms.add(room);
           this.#channel.report({ type: 'subscribed', room });
         },
-        deliver: (message) => {
-          const deliver = async () => {
-            if (!(await this.#deliver(session, room, message))) await new Promise(() => {});
-          };
-          if (!isMessage(message) || isDiscarding(session, room)) return deliver();
-          return this.#handler.handle(room, message, deliver, () => {
-            hasHandlerFailed = true;
-          });
-        },
+        deliver,
       });
       if (hasMethod(receiving, Symbol.asyncIterator)) {
         for await (const message of receiving as AsyncIterable<Incoming<Cursor>>)

@@ -33,11 +33,13 @@ class Delivery extends Promise<undefined> {
  * - `deliver(message).then(ack, nack)` expects a rejection, and an exception would pass by `nack`.
  * - `socket.on('message', deliver)` ignores the promise, so a rejection would end the process unseen by the socket.
  *
- * So the delivery rejects if the promise of the previous one was used, and throws otherwise.
+ * So the delivery rejects if the promise of the previous one was used, and throws otherwise. Another line of the client
+ * may treat its promise differently, so an exception waits for a second call from the same line.
  */
 export class Handler {
   readonly #channel: UserChannel;
   #previous: Delivery | undefined;
+  #previousCallers: Callers = {};
   #isFailing = false;
 
   constructor(channel: UserChannel) {
@@ -46,8 +48,7 @@ export class Handler {
 
   /** Calls `deliver`, or else `onFailure`. */
   handle(
-    room: string,
-    { text }: IncomingMessage<unknown>,
+    { room, message: { text }, callee }: Call,
     deliver: () => Promise<void>,
     onFailure: () => void,
   ): Promise<void> {
@@ -57,7 +58,10 @@ export class Handler {
         this.#isFailing = isOn;
       });
     }
-    if (!this.#isFailing) {
+    const earlier = this.#previousCallers;
+    this.#previousCallers = {};
+    Error.captureStackTrace(this.#previousCallers, callee);
+    if (!this.#isFailing || !(this.#previous?.isUsed || lineOf(earlier) === lineOf(this.#previousCallers))) {
       this.#previous = new Delivery((resolve, reject) => deliver().then(() => resolve(undefined), reject));
       return this.#previous;
     }
@@ -68,4 +72,20 @@ export class Handler {
     if (this.#previous?.isUsed) return new Promise((_, reject) => setTimeout(reject, workMs, error));
     throw error;
   }
+}
+
+interface Call {
+  readonly room: string;
+  readonly message: IncomingMessage<unknown>;
+  /** The function that the client has called. */
+  readonly callee: (...values: never[]) => unknown;
+}
+
+/** V8 formats the stack only when it is read. */
+interface Callers {
+  readonly stack?: string;
+}
+
+function lineOf(callers: Callers): string | undefined {
+  return callers.stack?.split('\n')[1];
 }

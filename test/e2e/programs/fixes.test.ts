@@ -88,5 +88,5 @@ it.each([
   const { folder } = scenarioFolder(scenario, { 'server.cjs': server, 'client.cjs': client });
   const { out } = await tuttiIn(folder, ['run']);
   expect(out).toMatch(/loses power, and with it .*c1-1/);
-  expect(/> 4 .*appendFileSync/.test(out), out).toBe(isBlamed);
+  expect(/> 5 .*appendFileSync/.test(out), out).toBe(isBlamed);
 });

@@ -38,6 +38,7 @@ function run(library: string, at = '450ms') {
 it.each([
   ['catches', 'passed'],
   ['chains', 'passed'],
+  ['mixes', 'passed'],
   ['repeats-later', 'passed'],
   ['reconnects', 'passed'],
   ['drops-next', 'lost'],
@@ -48,6 +49,7 @@ it.each([
   const result = run(library);
   expect(outcomeOf(result)).toBe(outcome);
   expect(Object.fromEntries(result.faults)).toEqual({ 'handler-error': 1 });
+  expect(result.crashes).toEqual([]);
   for (const { faults } of result.findings) expect(faults).toEqual(['handler-errors']);
 });
 
@@ -55,6 +57,13 @@ it('allows an exit from the error, and starts the client again although it has n
   const result = run('ignores');
   expect(outcomeOf(result)).toBe('passed');
   expect(result.crashes).toMatchObject([{ reason: expect.stringContaining('HandlerError') }]);
+});
+
+it('does not allow an exit long after the error', () => {
+  const long = { ...workload, broadcasts: 70 };
+  const faults = [{ at: '450ms', 'handler-error': 'c2' }];
+  const { findings } = simulateWithoutTimeline(fileOf('exits-late', { workload: long, faults }));
+  expect(findings.map(({ check }) => check)).toContain('threw');
 });
 
 it('waits for the first call of deliver, and fails the second', () => {

@@ -5,7 +5,7 @@ import { defineFault } from '../define.ts';
 export const handlerError = defineFault({
   verb: 'handler-error',
   summary:
-    "A client's next call of deliver fails, inside the callback of the library under test. Only that message may then be missing, repeated or out of order at that client.",
+    "A client's next call of deliver after its first one fails, inside the callback of the library under test. Only that message may then be missing, repeated or out of order at that client.",
   category: 'client',
   chaosClass: 'handler-errors',
   scenario: 'failing-job',
