@@ -198,7 +198,7 @@ export interface LostData {
   readonly file: string;
   /** The name is gone, or refers to an older file again: its directory was not synced. */
   readonly isNameLost: boolean;
-  /** Set later in the run, once a process of the node opens the file for reading, looks it up, or lists its directory. */
+  /** Set later in the run, once a process of the node opens the file for reading, looks it up, or lists its folder of data. */
   isLookedFor?: true;
   /** The parts that differ, as a process would read them. `after` may be shorter. */
   readonly ranges: readonly { readonly offset: number; readonly before: Uint8Array; readonly after: Uint8Array }[];

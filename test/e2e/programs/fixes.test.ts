@@ -62,10 +62,12 @@ it.each<[RegExp, string, readonly Edit[], readonly Edit[]]>([
 it.each([
   ['reads it', 'readFileSync(log)', true],
   ['asks whether it exists', 'existsSync(log)', true],
-  ['lists its directory', "readdirSync('.')", true],
+  ['lists its folder', "readdirSync('data')", true],
+  ['lists its folder, which has the code', "readdirSync('.')", false],
   ['only appends to it', "appendFileSync(log, '')", false],
 ])('a lost write is blamed only if its file is looked for: the next process %s', async (_, lookup, isBlamed) => {
-  const server = `const fs = require('fs'), log = 'access.log';
+  const server = `const fs = require('fs'), log = '${lookup.includes('data') ? 'data/' : ''}access.log';
+    fs.mkdirSync('data', { recursive: true });
     try { fs.${lookup}; } catch {}
     require('net').createServer((socket) => socket.on('data', (line) => {
       fs.appendFileSync(log, line);

@@ -209,10 +209,15 @@ export class FileSystem {
 
   #list(directory: Inode): readonly DirectoryEntry[] {
     const { device, own } = this.#mounts;
+    const entries = this.#mounts.list(directory);
+    // A runtime lists the folders of the project's code, as Python does for each import.
+    const isCode = ({ name, kind }: DirectoryEntry) =>
+      kind === 'file' && this.#mounts.child(directory, name)?.original.content === undefined;
+    if (device.damagedFiles.isEmpty || entries.some(isCode)) return entries;
     device.damagedFiles.lookFor(
       (damaged) => damaged === own.nameOf(posix.join(directory.path, posix.basename(damaged))),
     );
-    return this.#mounts.list(directory);
+    return entries;
   }
 
   #open(path: string, flags: number, mode: number, owner?: Owner): Plan<number> {
