@@ -22,8 +22,9 @@ const decoder: Decoder = {
     // so a name with a dot counts as a subject.
     const isAccount = /^\$[A-Z]+$/.test(first) || (verb === 'RMSG' && second !== '' && !first.includes('.'));
     const content = message.slice(line.length, line.length + Number(totalBytes));
-    // A message without a payload has its status in the headers, such as 503 if nobody has subscribed.
-    const payload = content.slice(Number(headerBytes)) || content;
+    // The headers of a refusal begin with its status, such as 503 if nobody has subscribed.
+    const hasStatus = /^NATS\/1\.0 \d/.test(content);
+    const payload = hasStatus ? content : content.slice(Number(headerBytes)) || content;
     return { text: `${verb} ${isAccount ? second : first} ${textOrSize(payload)}` };
   },
 };

@@ -23,6 +23,8 @@ const routineHeader =
 export const http: Protocol = (firstBytes) => {
   if (!startLine.test(firstBytes)) return undefined;
   let isSocketIo = false;
+  /** By `isClient`: whether the latest body has chunks. */
+  const isChunked = new Map<boolean, boolean>();
   return {
     lengthOf(bytes) {
       const head = headOf(bytes);
@@ -30,10 +32,12 @@ export const http: Protocol = (firstBytes) => {
       const isCutHead = startLine.test(bytes) || startLine.test(bytes + 'HTTP/1.1 200'.slice(bytes.length));
       return isCutHead ? Number.NaN : bytes.length;
     },
-    describe(message) {
+    describe(message, isClient) {
       const head = headOf(message);
       // A later chunk of a body begins with its size.
-      if (head === undefined) return { text: textOrSize(message.replace(/^[\da-f]+\r\n(?=.)/s, '')) };
+      if (head === undefined)
+        return { text: textOrSize(isChunked.get(isClient) ? message.replace(/^[\da-f]+\r\n(?=.)/s, '') : message) };
+      isChunked.set(isClient, head.header('transfer-encoding').includes('chunked'));
       if (head.isRequest) isSocketIo = /[?&]EIO=\d/.test(head.start);
       if (!head.start.startsWith('101')) return { text: describeHttp(head, message), http: head.start };
       const next = head.header('upgrade') === 'websocket' ? webSocket(isSocketIo) : plain;
@@ -83,6 +87,6 @@ function webSocket(isSocketIo: boolean): Decoder {
 
 /** `42["chat message",{…}]` is the event "chat message". The packets 2 and 3 are the ping and pong of Engine.IO. */
 function describeSocketIo(text: string): Decoded {
-  const [, event, rest = ''] = /^4[23](?:\/[^,]*,)?\d*\["([^"]+)"(?:,(.*))?\]$/s.exec(text) ?? [];
+  const [, event, rest = ''] = /^42(?:\/[^,]*,)?\d*\["([^"]+)"(?:,(.*))?\]$/s.exec(text) ?? [];
   return { text: event === undefined ? text : `"${event}" ${rest}`, isHeartbeat: /^[23](probe)?$/.test(text) };
 }

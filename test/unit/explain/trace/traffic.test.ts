@@ -169,10 +169,16 @@ const connections: Readonly<Record<string, readonly Write[]>> = {
     clientHello,
     [server, 'TLS alert 40', '\x15\x03\x03\0\x02\x02\x28'],
   ],
+  'HTTP without chunks': [
+    [client, 'GET /', 'GET / HTTP/1.1\r\n\r\n'],
+    [server, '400 Bad Request', 'HTTP/1.1 400 Bad Request\r\ncontent-length: 12\r\n\r\n'],
+    [server, 'bad request', 'bad\r\nrequest'],
+  ],
   NATS: [
     [server, 'INFO {}', 'INFO {}\r\n'],
     [client, 'PUB room hello world; PING ♥', 'PUB room _INBOX.1 11\r\nhello world\r\nPING\r\n'],
     [client, 'HPUB room hi', 'HPUB room 12 14\r\nNATS/1.0\r\n\r\nhi\r\n'],
+    [server, 'HMSG inbox NATS/1.0 409 no', 'HMSG inbox 1 16 18\r\nNATS/1.0 409\r\n\r\nno\r\n'],
     [server, 'HMSG inbox NATS/1.0 503', 'HMSG inbox 1 16 16\r\nNATS/1.0 503\r\n\r\n\r\n'],
     [server, "+OK; -ERR 'Slow Consumer'", "+OK\r\n-ERR 'Slow Consumer'\r\n"],
     [server, 'RMSG $NRG.AE <2 bytes>', 'RMSG $SYS $NRG.AE reply7 2\r\n\0\0\r\n'],
