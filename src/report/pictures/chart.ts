@@ -35,6 +35,8 @@ interface TimeAxis {
   readonly left: number;
   readonly right: number;
   /** From this time on, the axis is compressed. It is the end of the run if all of it is to scale. */
+  /** The time at the left edge. */
+  readonly startUs: number;
   readonly busyUs: number;
   readonly endUs: number;
 }
@@ -104,19 +106,26 @@ function timeAxisOf({ latency, load, faults, findingUs = 0, endUs: runEndUs }: C
   const sendsUs = latency.points.map(({ sentUs }) => sentUs + latency.stepUs);
   const faultsUs = faults.map(({ startUs }) => startUs).filter((atUs) => sendsUs.length === 0 || atUs < findingUs);
   // A finer scale than the steps of the load would show traffic at times without any.
-  const lastUs = Math.max(minLoadSteps * load.stepUs, 1.15 * Math.max(0, ...sendsUs, ...faultsUs));
-  if (lastUs > endUs / 2 || sendsUs.length + faultsUs.length === 0)
-    return { x: scaleLinear([0, endUs], [left, right]), left, right, busyUs: endUs, endUs };
-  const x = scaleLinear([0, lastUs, endUs], [left, right - idleShare * (right - left), right]);
-  return { x, left, right, busyUs: lastUs, endUs };
+  const eventsUs = [...sendsUs, ...faultsUs];
+  const firstUs = Math.min(...latency.points.map(({ sentUs }) => sentUs), ...faults.map((fault) => fault.startUs));
+  const latestUs = Math.max(0, ...eventsUs);
+  // The start of the programs, and the idle time after a setup, may take longer than the workload.
+  const startUs = firstUs < latestUs && firstUs > latestUs / 2 ? firstUs - (firstUs % load.stepUs) : 0;
+  const lastUs = startUs + Math.max(minLoadSteps * load.stepUs, 1.15 * (latestUs - startUs));
+  if (lastUs - startUs > (endUs - startUs) / 2 || eventsUs.length === 0)
+    return { x: scaleLinear([startUs, endUs], [left, right]).clamp(true), left, right, startUs, busyUs: endUs, endUs };
+  const x = scaleLinear([startUs, lastUs, endUs], [left, right - idleShare * (right - left), right]).clamp(true);
+  return { x, left, right, startUs, busyUs: lastUs, endUs };
 }
 
-function timeTicksOf({ x, left, right, busyUs, endUs }: TimeAxis, top: number, bottom: number): Markup {
+function timeTicksOf({ x, left, right, startUs, busyUs, endUs }: TimeAxis, top: number, bottom: number): Markup {
   const isCompressed = busyUs < endUs;
-  const ticksUs = scaleLinear([0, busyUs], [0, 1]).ticks((x(busyUs) - left) / 90);
+  const ticksUs = scaleLinear([startUs, busyUs], [0, 1]).ticks((x(busyUs) - left) / 90);
+  // Three digits cannot tell the ticks of a late start apart.
+  const labelOf = (atUs: number) => (atUs === 0 || startUs > 0 ? `${atUs / 1_000_000}s` : shortDuration(atUs));
   const ticks = ticksUs
     .filter((atUs) => !isCompressed || x(atUs) < right - 70)
-    .map((atUs) => text(x(atUs), bottom + rowHeight, atUs === 0 ? '0s' : shortDuration(atUs), 'faint', 'middle'));
+    .map((atUs) => text(x(atUs), bottom + rowHeight, labelOf(atUs), 'faint', 'middle'));
   if (!isCompressed) return markup`${ticks}`;
   return markup`${ticks}<path d="M${x(busyUs)} ${top}V${bottom}" stroke="${light('faint')}" stroke-dasharray="1 4"/>
 ${text(right, bottom + rowHeight, shortDuration(endUs), 'faint', 'end')}

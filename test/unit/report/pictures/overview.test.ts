@@ -92,6 +92,16 @@ describe('the chart', () => {
     expect(text).not.toMatch(/NaN|Infinity/);
   });
 
+  it('begins at the workload if that starts late', () => {
+    const { chart } = overviewWith('workload.from=70s', 'faults=[]');
+    const ticks = Array.from(chartOf(chart!, 760).text.matchAll(/"middle"[^>]*>([\d.]+)s</g), ([, tick]) =>
+      Number(tick),
+    );
+    expect(ticks.length).toBeGreaterThan(2);
+    expect(new Set(ticks).size).toBe(ticks.length);
+    expect(Math.min(...ticks)).toBeGreaterThan(60);
+  });
+
   it('says so if nothing was delivered', () => {
     const { text } = chartOf(overviewWith('workload.broadcasts=0').chart!, 360);
     expect(text).toContain('No message of the workload was delivered.');
