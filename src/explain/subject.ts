@@ -105,10 +105,13 @@ export function totalStallOf({ graph, endIndex }: Pick<Subject, 'graph' | 'endIn
   const sent = [...graph.paths.values()].filter((path) => path.sentIndex < endIndex && !path.isEdit);
   const worked = sent.filter(({ deliveries }) => deliveries.some(({ index }) => index < endIndex));
   const last = worked.at(-1);
-  if (last === undefined || last === sent.at(-1)) return undefined;
+  if (last === undefined) return undefined;
+  const failed = sent.slice(sent.indexOf(last) + 1);
+  // Otherwise only the senders of the later messages may have stopped.
+  if (failed.every(({ sender }) => sender !== last.sender)) return undefined;
   const receivers = last.deliveries.filter(({ index }) => index < endIndex).map(({ node }) => node);
   const lastReceiver = receivers.find((node) => node !== last.sender) ?? last.sender;
-  return { last, lastReceiver, workedCount: worked.length, failed: sent.slice(sent.indexOf(last) + 1) };
+  return { last, lastReceiver, workedCount: worked.length, failed };
 }
 
 /**

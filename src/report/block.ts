@@ -20,7 +20,7 @@ const maxLines = 38;
  * decide which rows fit. Only `replay --verbose` sets `hasAllRows`.
  */
 export function blockOf(report: FailureReport, facts: readonly Fact[] = [], hasAllRows = false): FindingBlock {
-  const { evidence = noEvidence, finding, guarantees, needs } = report;
+  const { evidence = noEvidence, needs } = report;
   const ofCells = evidence.stateTable?.rows.map(({ rankOfCells }) => rankOfCells) ?? [];
   const ranks = [...new Set([0, ...ofCells, ...rankedPartsOf(evidence).map(({ rank }) => rank)])].sort(
     (one, other) => other - one,
@@ -30,9 +30,8 @@ export function blockOf(report: FailureReport, facts: readonly Fact[] = [], hasA
     return hasAllRows || text.split('\n').length <= maxLines;
   };
   const block = blockUpTo(ranks.find(fits) ?? 0, report, evidence);
-  // A race has no other fault than the leave of a client, and its name says more.
   const race = needs?.holds && evidence.race;
-  const title = race ? `${titleOf(finding, guarantees)} when ${race.pair} overlap` : block.title;
+  const title = race ? `${block.title}${evidence.faults.length > 0 ? ',' : ''} when ${race.pair} overlap` : block.title;
   const skew =
     needs?.skewUs && `have a skew of up to ${formatDuration(needs.skewUs)}, and the same case passes without it`;
   return { ...block, title, facts: [...block.facts, ...fact('Clocks', skew ? [skew] : []), ...facts] };
@@ -94,6 +93,7 @@ export function titleOf(
   const phrase = describeKeyUnder(to, key, check);
   const symptom = key.program === undefined ? phrase.charAt(0).toUpperCase() + phrase.slice(1) : phrase;
   if (faults.length === 0) return symptom;
-  if (faults.length > maxNamedFaults) return `${symptom} after several kinds of faults`;
-  return `${symptom} after ${[faults.slice(0, -1).join(', '), faults.at(-1)].filter(Boolean).join(' and ')}`;
+  const start = key.name === 'exit-after-fault' ? symptom.replace(' after a fault', '') : symptom;
+  if (faults.length > maxNamedFaults) return `${start} after several kinds of faults`;
+  return `${start} after ${[faults.slice(0, -1).join(', '), faults.at(-1)].filter(Boolean).join(' and ')}`;
 }

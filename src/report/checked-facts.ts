@@ -153,7 +153,7 @@ function crashLines({ runs, crashes }: Counters): string[] {
   const groups = Object.values(crashes).sort((one, other) => other.count - one.count);
   const lines = groups.flatMap(({ count, examples: [first] }) => {
     if (first === undefined) return [];
-    const text = `${first.program}, by itself: ${first.reason}`;
+    const text = `${first.program}: ${first.reason}`;
     const others = count === 1 ? '' : `${pluralize(count, 'run')}, such as `;
     return runs === 1 ? text : `${text} (${others}${placeOf(first)})`;
   });

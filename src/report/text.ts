@@ -66,7 +66,8 @@ export function blockText(block: FindingBlock, colors: Colors, number?: number):
   const { sentences, paths, race, steps, stateTable, custody, connections, codeFrame, facts } = block;
   const omission = omissionText(block);
   const file = race && codeFrame?.source.file;
-  const rows = race === undefined ? stepLines(steps, colors) : raceLines(race.columns, steps, file, colors);
+  const onlyFile = steps.every(({ source }) => source === undefined || source.file === file) ? file : undefined;
+  const rows = race === undefined ? stepLines(steps, colors) : raceLines(race.columns, steps, onlyFile, colors);
   return paragraphs([
     titleLines(block, colors, number),
     proseLines(paragraphOf(sentences)),
@@ -175,11 +176,11 @@ function markText(mark: Step['mark'], colors: Colors): string {
   return mark === 'fault' ? colors.warn('!') : colors.bad('✗');
 }
 
-/** A column for each of the two operations. A source line in `mainFile` has only its number. */
+/** A column for each of the two operations. If all source lines are in `onlyFile`, they have only their number. */
 function raceLines(
   columns: readonly string[],
   steps: readonly Step[],
-  mainFile: string | undefined,
+  onlyFile: string | undefined,
   colors: Colors,
 ): string[] {
   const timeWidth = widestOf(steps.map(({ atUs = 0 }) => formatTime(atUs)));
@@ -190,7 +191,7 @@ function raceLines(
     const bar = isDuringHold ? '┆ ' : '';
     const left = column === 1 ? padEnd(bar, wholeWidth - columnWidth) : bar;
     const width = (column === 0 ? columnWidth : wholeWidth) - left.length;
-    const location = source && (source.file === mainFile ? `:${source.line}` : shortLocation(source));
+    const location = source && (source.file === onlyFile ? `:${source.line}` : shortLocation(source));
     const lines = withLocation(wrapData(safe(sentenceOf({ actor, text })), width), location, width, colors);
     const start = `${indent}${markText(mark, colors)} ${colors.faint(formatTime(atUs).padStart(timeWidth))}${gap}`;
     return lines.map((line, nth) => ((nth === 0 ? start : margin) + left + line).trimEnd());

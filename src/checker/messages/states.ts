@@ -60,7 +60,7 @@ export function checkStates(
     anomalies.exempt('diverged', subject, guarantees.to === 'connected' ? 'not-connected' : 'at-most-once');
   else {
     const { path, one, other } = difference;
-    const own = `in ${room}, ${path} is ${quote(one)} at ${nameOfNode(node)}`;
+    const own = `in the room ${room}, ${path} is ${quote(one)} at ${nameOfNode(node)}`;
     const description = `${own}, but ${quote(other)} at ${nameOfNode(peer)}, another device of the same user`;
     anomalies.add({
       check: 'state-differs',

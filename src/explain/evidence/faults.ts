@@ -62,7 +62,10 @@ export function faultsOf(scope: Scope): readonly Candidate[] {
     const kind = nounOfFault(entry) ?? `${entry.node} ${entry.what === 'exit-reason' ? shapeOf(entry.detail) : ''}`;
     return { index, kind, isOfPacket, isNear, distanceUs, isInjected: !isExit(entry) };
   });
-  placed.sort((one, other) => Number(other.isNear) - Number(one.isNear) || one.distanceUs - other.distanceUs);
+  placed.sort(
+    (one, other) =>
+      Number(other.isNear) - Number(one.isNear) || one.distanceUs - other.distanceUs || other.index - one.index,
+  );
   const kinds = groupBy(placed, ({ kind }) => kind);
   // The exits of a crash loop are all alike.
   const further = placed.filter((fault) => fault.isInjected && kinds.every(([first]) => first !== fault));

@@ -66,7 +66,7 @@ function textOf({ graph }: Subject, row: PathRow): string {
   const ids = [...new Set(steps.map(({ path }) => path.id))];
   if (absence !== undefined && hop !== undefined)
     return hop.content instanceof Uint8Array ? 'writes it' : `sends it in ${hop.content.kind}`;
-  if (absence !== undefined) return anonymousTextOf(graph, step).replace(/ it\b.*/, ' it');
+  if (absence !== undefined) return anonymousTextOf(graph, step).replace(/ .*/, ' it');
   if (kind === 'write' && hop !== undefined) return describeWrites(graph, [hop], ids, steps[1]?.hop);
   if (ids.length > 1 && left?.index === right?.index) return describeEntry(graph, step.index, ids).text;
   return anonymousTextOf(graph, step);

@@ -39,6 +39,9 @@ export function raceOf({ graph, finding, followed, target, hasWorked, startIndex
     ({ messageId }: ClientOperation) => messageId !== undefined && ids.includes(messageId),
     (operation: ClientOperation) => operation === catchUp,
   ];
+  // A timer or a disk call may belong to an operation that has long ended.
+  const activeAt = (index: number) =>
+    graph.writtenAt(index) || operations.at(index)?.index === index ? operations.at(index) : undefined;
   for (const isTied of ties) {
     for (const holdIndex of holds.toReversed()) {
       const held = operations.at(holdIndex);
@@ -46,7 +49,7 @@ export function raceOf({ graph, finding, followed, target, hasWorked, startIndex
       const releaseIndex = releaseIndexOf(graph, operations, holdIndex);
       // A message that was sent after the race has still arrived.
       if (isTied === ties[1] && hasWorked && releaseIndex <= startIndex) continue;
-      const running = graph.entries.slice(holdIndex, releaseIndex).map((_, nth) => operations.at(holdIndex + nth));
+      const running = graph.entries.slice(holdIndex, releaseIndex).map((_, nth) => activeAt(holdIndex + nth));
       const others = running.filter((each) => each !== undefined).filter((each) => each !== held);
       const other = others.find(isTied) ?? (isTied(held) ? others[0] : undefined);
       if (other !== undefined) return { operations, pair: [held, other], holdIndex, releaseIndex, catchUp };
@@ -77,7 +80,11 @@ const words: Readonly<Record<ClientOperation['kind'], { readonly noun: string; r
 
 export function headingOf(graph: HopGraph, race: Race): RaceHeading {
   const [held, other] = race.pair;
+  // An operation can wake another client, such as a worker, whose request is then held.
+  const writer = heldWriteOf(graph, race.holdIndex)?.from ?? 0;
+  const isOfThird = graph.isOnlyClient(writer) && !graph.isAt(writer, held.client);
   const columns = race.pair.map((operation) => {
+    if (isOfThird && operation === held) return `${graph.nameOf(writer)} makes a request`;
     const { kind, client, messageId } = operation;
     const server = serverOf(graph, race, operation);
     const request = operationOf(graph.at(operation.index));
@@ -85,6 +92,7 @@ export function headingOf(graph: HopGraph, race: Race): RaceHeading {
     const action = [graph.nameOf(client), words[kind].verb, messageId, manner].filter(Boolean).join(' ');
     return server === undefined ? action : `${action}, on ${graph.nameOf(server)}`;
   });
+  if (isOfThird) return { pair: `a request and ${words[other.kind].noun}`, columns };
   const pair =
     held.kind === other.kind ? `two ${held.kind}s` : `${words[held.kind].noun} and ${words[other.kind].noun}`;
   return { pair, columns };

@@ -14,16 +14,20 @@ import type { Scope } from './scope.ts';
 export function sentencesOf(
   subject: Scope,
   dispute: readonly Commit[] | undefined,
-  { columns, hasControl }: Paths,
+  { columns, rows, hasControl }: Paths,
 ): readonly string[] {
   const { graph, finding, path, target, isMissing } = subject;
   const isUnnamed = path !== undefined && isMissing && !graph.idsIn(finding.description).includes(path.id);
   const stall = describeStall(subject);
+  // A message may also arrive, and then vanish from a list.
+  const hasArrived = isMissing && rows.every(({ absence }) => absence === undefined);
   const isControlNamed = graph.idsIn(stall).some((id) => id === columns?.[0]);
   return [
     ...stall,
     ...(isUnnamed && !graph.lacksStartOf(path) ? [describeFate(subject, path)] : []),
-    ...(hasControl && !isControlNamed ? [`For comparison, ${columns?.[0]} did reach ${graph.nameOf(target)}`] : []),
+    ...(hasControl && !isControlNamed && !hasArrived
+      ? [`For comparison, ${columns?.[0]} did reach ${graph.nameOf(target)}`]
+      : []),
     ...(dispute === undefined ? [] : describeDispute(subject, dispute)),
     ...describeVersions(subject),
     ...describeChanges(graph.trace),

@@ -282,7 +282,7 @@ function shapeOfWrite({ graph }: Scope, write: Transfer): string {
     const hasMessage = write.ids.some((id) => text.includes(id));
     return shapeOf(text).slice(0, hasMessage ? commandLength : undefined);
   });
-  return [...new Set(shapes)].join();
+  return [...new Set(shapes)].join() || describeWrites(graph, [write], []);
 }
 
 function shapeOfAnswer(scope: Scope, request: Transfer): string {

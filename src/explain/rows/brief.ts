@@ -2,6 +2,7 @@
 import { shorten } from '../../base/cut.ts';
 import type { MessageId } from '../../contract/index.ts';
 import type { HopGraph } from '../graph/hop-graph.ts';
+import { carriesMessage } from '../graph/routes.ts';
 import type { Transfer } from '../trace/transfers.ts';
 import { describeLoss, joinedTextOf, maxListedIds } from './writes.ts';
 
@@ -10,7 +11,7 @@ const maxLength = 32;
 /** Such as `INSERT c1-7 …`, or `6 messages, with c1-7`. A list of messages replaces the text of an answer. */
 export function describeBriefly(graph: HopGraph, write: Transfer, followed: readonly MessageId[]): string {
   const ids = [...new Set(write.ids)];
-  const whole = withoutJsonSyntax(graph, joinedTextOf(graph, [write]), ids);
+  const whole = withoutJsonSyntax(graph, joinedTextOf(graph, [write]), carriesMessage(graph, write) ? ids : []);
   const loss = describeLoss(graph, write);
   if (ids.length > 1)
     return (write.isRequest ? `${startOf(whole, maxLength / 2)} ` : '') + countIds(ids, followed) + loss;
@@ -24,7 +25,7 @@ function countIds(ids: readonly MessageId[], followed: readonly MessageId[]): st
   return `${ids.length} messages${named.length === 0 ? '' : `, with ${named.join(' before ')}`}`;
 }
 
-/** Keeps the values. A field loses its name if it has a message or other fields, and the field of the only room goes. */
+/** Keeps the values. A field loses its name if it has one of the messages `ids` or other fields, and the field of the only room goes. */
 function withoutJsonSyntax(graph: HopGraph, text: string, ids: readonly MessageId[]): string {
   if (!/[[{]"/.test(text)) return text;
   const rooms = new Set(Array.from(graph.paths.values(), ({ room }) => room));

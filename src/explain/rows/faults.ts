@@ -85,7 +85,7 @@ const faultNouns: Readonly<Record<string, string>> = {
   'tab reload': 'a reload',
   'tab open': 'a second tab',
   'tab hide': 'a hidden tab',
-  'tab quit': 'a restart of the browser',
+  'tab quit': 'a browser restart',
   'operation disconnect': 'a disconnect',
   'operation command': "an operator's command",
 };

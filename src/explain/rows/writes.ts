@@ -4,7 +4,7 @@ import type { MessageId } from '../../contract/index.ts';
 import type { HopGraph } from '../graph/hop-graph.ts';
 import { textCountIn } from '../graph/routes.ts';
 import { contrast } from '../trace/contrast.ts';
-import { countBytes, lossPhrases } from '../trace/describe.ts';
+import { lossPhrases } from '../trace/describe.ts';
 import { textOf } from '../trace/transfer-text.ts';
 import type { Transfer } from '../trace/transfers.ts';
 
@@ -64,7 +64,7 @@ function textOfWrite(graph: HopGraph, write: Transfer): string {
 
 function describeEmpty({ content }: Transfer): string {
   if (!(content instanceof Uint8Array)) return content.kind;
-  return Buffer.from(content).toString() === '0\r\n\r\n' ? 'ends the response' : countBytes(content.length);
+  return Buffer.from(content).toString() === '0\r\n\r\n' ? 'ends the response' : 'no text';
 }
 
 export function describeLoss(graph: HopGraph, { faults, reads, readIndex }: Transfer): string {

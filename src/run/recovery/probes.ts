@@ -339,7 +339,9 @@ export class Probes {
     const isQueue = this.#context.guarantees.to === 'one';
     const consumers = cannotReceive.filter((member) => !isQueue || this.#isReceiver(member) || !this.#canSend(member));
     const silent = consumers.length > 0 ? consumers : cannotReceive;
-    if (silent.length > 0) return symptom('cannot-receive', silent, `delivered no new message of ${room}`);
+    // A client may still deliver its own messages.
+    const origin = probed.members.length > 1 && !isQueue ? `from another member of ${room}` : `of ${room}`;
+    if (silent.length > 0) return symptom('cannot-receive', silent, `delivered no new message ${origin}`);
     if (cannotSend.length > 0) return symptom('cannot-send', cannotSend, `could not send to ${room}`);
     return symptom('not-acknowledged', unacknowledged, `got no acknowledgement for a delivered message of ${room}`);
   }

@@ -195,7 +195,7 @@ it('the smoke tests restart the servers with an empty log, in the run of the oth
 
 it('a removal is followed by an edit of an older message', () => {
   const { findings } = systemOf('editable').run(['kicks/client'], { mistake: 'leaks-edits', hasFinalCrash: false });
-  expect(findings).toMatchObject([{ check: 'excluded', description: expect.stringContaining('got the edit') }]);
+  expect(findings).toMatchObject([{ check: 'excluded', description: expect.stringContaining('delivered the edit') }]);
 });
 
 for (const shape of shapes) {

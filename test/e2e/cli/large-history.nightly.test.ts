@@ -55,11 +55,11 @@ it.each(
   const { findings } = JSON.parse(out) as Judgement;
   expect(findings.flatMap(({ causedBy, description }) => (causedBy ? [] : description))).toEqual([
     `${last} never delivered m5000, which n1 delivered`,
-    `${last} got m6000 after m6001, but n1 sent m6000 first`,
-    `${last} got m6000 after m6001, but m6000 was acknowledged or delivered before m6001 was sent`,
-    `${last} got m6000 after m6001, but n1 delivered m6000 first`,
-    `${last} got m7000 twice`,
-    `${last} got m8000 as "no text" instead of "text 8000" (7 characters instead of 9; the first difference is at 1)`,
+    `${last} delivered m6000 after m6001, but n1 sent m6000 first`,
+    `${last} delivered m6000 after m6001, but m6000 was acknowledged or delivered before m6001 was sent`,
+    `${last} delivered m6000 after m6001, but n1 delivered m6000 first`,
+    `${last} delivered m7000 twice`,
+    `${last} delivered m8000 as "no text" instead of "text 8000" (7 characters instead of 9; the first difference is at 1)`,
   ]);
   expect(Number(/peak (\d+)/.exec(err)?.[1])).toBeLessThan(512 * 1024);
 });

@@ -134,7 +134,10 @@ describe('the crash of all servers', () => {
   it.each(
     inRotation(2, [
       ['boots-once', /chat is not ready 5s after the final crash of all servers/],
-      ['fails-after-restart', /c4 got no message of general within 5s after the final crash .*; its receive failed/],
+      [
+        'fails-after-restart',
+        /c4 delivered no message of general within 5s after the final crash .*; its receive failed/,
+      ],
     ]),
   )('is no pass for a server that %s', (traits, reason) => {
     const { findings, finalReads, counts } = run(programsOf(traits), crash);

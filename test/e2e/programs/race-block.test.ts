@@ -14,15 +14,17 @@ it('has a column for each operation, and the code frame of the held step', async
     out,
     /^1\) A message is lost {2}/,
     /c1 sends c1-1, on server +c2 sends c2-2, on server$/,
-    /s {2}server → store: NEXT → number 1 +:5$/,
+    /s {2}server → store: NEXT → number 1\s+\S*server\.cjs:5$/,
     /s {2}┆ the answer is held for 100ms$/,
-    /s {2}┆ {40,}server → store: NEXT → number 2 +:5$/,
-    /s {2}server → c\d: 1 c1-1 +:6$/,
+    /s {2}┆ {40,}server → store: NEXT → number 2[\s┆]+\S*server\.cjs:5$/,
+    /s {2}server → c\d: 1 c1-1\s+\S*server\.cjs:6$/,
     /✗ .* c1-1/,
     /server\.cjs$/,
     /> 5 \| .*'NEXT'/,
   );
-  expect(readFileSync(page, 'utf8')).toMatch(/<p>┆ <\/p><p><b>server → store<\/b> NEXT → number 2 <small>[^<]*server\.cjs:5/);
+  expect(readFileSync(page, 'utf8')).toMatch(
+    /<p>┆ <\/p><p><b>server → store<\/b> NEXT → number 2 <small>[^<]*server\.cjs:5/,
+  );
 });
 
 it('names the race in its title only after the same case has passed without the hold', async () => {

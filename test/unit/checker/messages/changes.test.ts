@@ -200,7 +200,7 @@ describe('converges', () => {
     ];
     expect(findingsOf(lines({ unread: 2, seen: [1] }))).toEqual([]);
     expect(findingsOf(lines({ unread: 2, seen: [] }))).toEqual([
-      'state-differs: in general, state.seen[0] is 1 at b, but missing at b2, another device of the same user',
+      'state-differs: in the room general, state.seen[0] is 1 at b, but missing at b2, another device of the same user',
     ]);
   });
 });

@@ -7,6 +7,7 @@ import {
   asked,
   c1,
   c2,
+  c3,
   delivers,
   first,
   idle,
@@ -141,6 +142,11 @@ describe('a stall', () => {
       '60 messages were delivered, the last of them c1-60, but none of the 4 later ones',
       'c1-61 was not acknowledged to c1, and reached no client',
     ]);
+  });
+
+  it('is not total if only another sender has stopped', () => {
+    const ofC3 = operation(c3, { kind: 'broadcast', room: 'general', message: makeMessage('c3-2', 'words') });
+    expect(evidenceOf([passed('c1-1'), ofC3], stuck).sentences[0]).toMatch(/^The last delivery of c2 was c1-1/);
   });
 
   it('of one client names its last delivery', () => {
