@@ -41,7 +41,7 @@ export function reachedLines({ bounds }: Counters): string[] {
 export function sizeFacts({ bisection }: Pick<Failure, 'bisection'>): Fact[] {
   if (bisection?.passesWith === undefined) return [];
   const { size, failsWith, passesWith } = bisection;
-  const line = `the test has failed with ${describeRung({ size, count: failsWith })}, and its runs with ${formatCount(passesWith)} have passed`;
+  const line = `the test passes with ${describeRung({ size, count: passesWith })}, and fails with ${formatCount(failsWith)}`;
   return fact('Size', [line]);
 }
 

@@ -46,7 +46,10 @@ describe('findings and counts are the same with and without the compressed stora
       (guarantees, bytes, isFinished) => {
         const choices = new Choices(bytes);
         const events = withAnomalies(new System(guarantees, choices).run(), choices, choices.below(5));
-        const verdict = (isCompressed: boolean) => verdictOf(events, guarantees, { isFinished, isCompressed });
+        const verdict = (isCompressed: boolean) => {
+          const { sightings, ...others } = verdictOf(events, guarantees, { isFinished, isCompressed });
+          return { ...others, sightings: sightings() };
+        };
         expect(verdict(true)).toEqual(verdict(false));
       },
     );
