@@ -41,7 +41,7 @@ export function raceOf({ graph, finding, followed, target, hasWorked, startIndex
   ];
   // A timer or a disk call may belong to an operation that has long ended.
   const activeAt = (index: number) =>
-    graph.writtenAt(index) || operations.at(index)?.index === index ? operations.at(index) : undefined;
+    ['timer', 'disk'].includes(graph.at(index).what) ? undefined : operations.at(index);
   for (const isTied of ties) {
     for (const holdIndex of holds.toReversed()) {
       const held = operations.at(holdIndex);

@@ -78,5 +78,5 @@ it('check reads standard input for -', async () => {
   const { child, ended } = startTutti(temporaryFolder(), ['check', '-']);
   const got = '{"event":"delivered","node":"bob","message":"m1"}\n';
   child.stdin.end(`{"event":"broadcast","node":"ann","message":"m1"}\n${got}${got}`);
-  expect(await ended).toMatchObject({ code: 1, out: expect.stringMatching(/✗ bob gets m1.* stdin:3/) });
+  expect(await ended).toMatchObject({ code: 1, out: expect.stringMatching(/✗ bob delivers m1.* stdin:3/) });
 });
