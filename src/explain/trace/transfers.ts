@@ -101,20 +101,6 @@ export function transfersOf(
     if (what === 'receive') transfer.reads.push(index);
   };
 
-  /**
-   * Whether a write call continues the previous transfer. Programs often write a header and its body in two consecutive
-   * calls, and write long content in parts, which may split a message's id or the first words of its text.
-   */
-  const continues = ({ transfer, parts, plainLength }: Write, bytes: Uint8Array, event: number, isInRow: boolean) => {
-    const { index, ids } = transfer;
-    if (ids.length === 0 && isInRow && itemAt(entries, index).event === event) return true;
-    const message = messages.get(ids.at(-1) ?? '');
-    if (message && plainLength > largeWriteBytes && plainLength < message.bytes.length) return true;
-    if (message && splitsStartOf(message, lastOf(parts), bytes)) return true;
-    const edges = [lastOf(parts).subarray(-maxIdBytes), bytes.subarray(0, maxIdBytes)];
-    return idsIn(Buffer.concat(edges)).some((id) => !idsIn(edges).includes(id) && !ids.includes(id));
-  };
-
   const onSocketCall = (index: number, entry: EntryOf<'socket'>) => {
     const { name, node, other, event, detail } = entry;
     const { connection } = detail;
@@ -129,7 +115,8 @@ export function transfersOf(
     if (entry.opening !== undefined) conversations.set(connection, Conversation.after(entry.opening, node, other));
     const last = stream.writes.at(-1);
     const end = (last?.end ?? 0) + detail.bytes.length;
-    if (last !== undefined && (last.isIncomplete || continues(last, bytes, event, isInRow))) {
+    const followsAtOnce = last !== undefined && isInRow && itemAt(entries, last.transfer.index).event === event;
+    if (last !== undefined && (last.isIncomplete || continues(last, bytes, followsAtOnce, { messages, idsIn }))) {
       extend(stream, { bytes, isIncomplete, end }, idsIn);
     } else {
       const transfer = add(index, bytes, connection);
@@ -146,6 +133,26 @@ export function transfersOf(
   }
   for (const write of [...streams.values()].flatMap(({ writes }) => writes)) join(write, idsIn);
   return transfers;
+}
+
+interface Messages {
+  readonly messages: ReadonlyMap<MessageId, Message>;
+  readonly idsIn: (value: unknown) => readonly MessageId[];
+}
+
+/**
+ * Whether a write call continues the previous transfer. Programs often write a header and its body in two consecutive
+ * calls, and write long content in parts, which may split a message's id or the first words of its text.
+ */
+function continues(write: Write, bytes: Uint8Array, followsAtOnce: boolean, { messages, idsIn }: Messages): boolean {
+  const { transfer, parts, plainLength } = write;
+  const { ids } = transfer;
+  if (ids.length === 0 && followsAtOnce) return true;
+  const message = messages.get(ids.at(-1) ?? '');
+  if (message && plainLength > largeWriteBytes && plainLength < message.bytes.length) return true;
+  if (message && splitsStartOf(message, lastOf(parts), bytes)) return true;
+  const edges = [lastOf(parts).subarray(-maxIdBytes), bytes.subarray(0, maxIdBytes)];
+  return idsIn(Buffer.concat(edges)).some((id) => !idsIn(edges).includes(id) && !ids.includes(id));
 }
 
 /**
