@@ -11,7 +11,7 @@ const entries = {
   'Two columns of times': 'The paths of two messages, or of two copies of one.',
   '! and ✗': 'A fault that tutti has injected, and the event that shows the violation.',
   'post (from 1, head 2)': 'A packet with its fields. The system under test chooses their names and numbers.',
-  '7‹was 5›, 7‹5 for c1-2›': 'A value, with that of the previous such request, or with that of the other message.',
+  '7‹was 5›': 'A value, with that of the previous such write.',
   '[2], (1 of 39)': 'The second connection between two nodes, and one of 39 similar events.',
   'all four orders': 'One order for all members, which respects each sender, causality and real time.',
   model:
