@@ -4,7 +4,7 @@
  */
 import type { Deadline } from '../search/load/deadline.ts';
 
-export interface TimeLimit {
+export interface TestTimeLimit {
   readonly timeoutMs: number;
   readonly deadline: Deadline;
 }
@@ -12,17 +12,17 @@ export interface TimeLimit {
 /** `explore()` leaves this fraction of the timeout for the report, and for the rest of the test. */
 const reservedFraction = 0.2;
 
-export function timeToExploreMs({ timeoutMs, deadline }: TimeLimit): number {
+export function timeToExploreMs({ timeoutMs, deadline }: TestTimeLimit): number {
   return Math.max(0, deadline.leftMs - reservedFraction * timeoutMs);
 }
 
-let provider: () => TimeLimit | undefined = () => undefined;
+let provider: () => TestTimeLimit | undefined = () => undefined;
 
-export function provideTimeLimit(findTimeLimit: () => TimeLimit | undefined): void {
+export function provideTimeLimit(findTimeLimit: () => TestTimeLimit | undefined): void {
   provider = findTimeLimit;
 }
 
 /** Returns undefined outside a test, or if `tutti/vitest` is not imported. */
-export function currentTimeLimit(): TimeLimit | undefined {
+export function currentTimeLimit(): TestTimeLimit | undefined {
   return provider();
 }

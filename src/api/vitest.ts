@@ -10,7 +10,7 @@ import { judgementOf, withoutCoverageGaps } from '../judge/index.ts';
 import { replayLine } from '../report/command.ts';
 import { entriesOf } from '../report/entries.ts';
 import { colorsAt, searchSummary } from '../report/index.ts';
-import { type Pass, passSummary, runSummary } from '../report/run-summary.ts';
+import { type PassedResult, passSummary, runSummary } from '../report/run-summary.ts';
 import { lacksSmokeTests } from '../report/search-verdict.ts';
 import { type Fact, fact, type Summary } from '../report/summary.ts';
 import { summaryText } from '../report/text.ts';
@@ -25,7 +25,7 @@ import { rejectUnknownOptions } from './inputs.ts';
 import { factForApi } from './option-names.ts';
 import type { Run } from './simulate.ts';
 import { reportText } from './texts.ts';
-import { currentTimeLimit, provideTimeLimit, type TimeLimit, timeToExploreMs } from './time-limit.ts';
+import { currentTimeLimit, provideTimeLimit, type TestTimeLimit, timeToExploreMs } from './time-limit.ts';
 
 export interface PassOptions {
   /** The maximum number of runs for shrinking a failure of `simulate()`. Default: 300. 0 disables shrinking. */
@@ -76,16 +76,16 @@ expect.extend({
   },
 });
 
-function passesOf(received: RunOrExploration): readonly Pass[] {
+function passesOf(received: RunOrExploration): readonly PassedResult[] {
   if (isRun(received))
     return [{ scenario: received.scenario, counters: countersOf(received), ...judgementOf(received) }];
   return received.report.scenarios.map((each) => ({ scenario: each.suite.name, ...each }));
 }
 
-const passesOfTests = new WeakMap<RunnerTestCase, (readonly Pass[])[]>();
+const passesOfTests = new WeakMap<RunnerTestCase, (readonly PassedResult[])[]>();
 
 /** Prints one summary at the end of the test, because a loop or fast-check may call the matcher hundreds of times. */
-function reportPass(runs: readonly Pass[]): void {
+function reportPass(runs: readonly PassedResult[]): void {
   const test = TestRunner.getCurrentTest<RunnerTestCase | undefined>();
   // vitest does not know which concurrent test is the current one.
   if (test === undefined || test.concurrent) {
@@ -104,7 +104,7 @@ function reportPass(runs: readonly Pass[]): void {
 /** Captured at import, so that it reads the real clock even in tests with fake timers. */
 const { now } = Date;
 
-provideTimeLimit((): TimeLimit | undefined => {
+provideTimeLimit((): TestTimeLimit | undefined => {
   const test = TestRunner.getCurrentTest<RunnerTestCase | undefined>();
   const { startTime, retryCount, repeatCount } = test?.result ?? {};
   // vitest cannot identify the current test among concurrent ones. For a retried or repeated test, it reports only the

@@ -6,7 +6,7 @@
 
 import { isCredentialName } from './credential-names.ts';
 import { lastOf } from './lists.ts';
-import { groupsIn, type Range } from './value-search.ts';
+import { groupsIn, type OffsetRange } from './value-search.ts';
 
 /** A longer length field means that the bytes only looked like a login. */
 const maxFieldBytes = 1 << 16;
@@ -21,7 +21,7 @@ class Fields {
     this.offset = offset;
   }
 
-  take(length: number): Range {
+  take(length: number): OffsetRange {
     if (length < 0 || length > maxFieldBytes) throw new RangeError('not a login');
     this.offset += length;
     return { start: this.offset - length, end: this.offset };
@@ -39,17 +39,17 @@ class Fields {
   }
 
   /** Bytes that follow their length, which has `size` bytes. */
-  sized(size: number): Range {
+  sized(size: number): OffsetRange {
     return this.take(this.integer(size));
   }
 
-  textOf({ start, end }: Range): string {
+  textOf({ start, end }: OffsetRange): string {
     return this.bytes.toString('latin1', start, end);
   }
 }
 
 /** `fields` begins after the match. */
-type LoginReader = (fields: Fields, match: RegExpExecArray) => Iterable<Range>;
+type LoginReader = (fields: Fields, match: RegExpExecArray) => Iterable<OffsetRange>;
 
 const redisCommand = 'auth|hello|migrate|acl|config|sentinel|requirepass|masterauth';
 const redisSetting = /^(requirepass|(master|primary)auth|(auth|sentinel|tls-.*)-pass)$/;
@@ -69,8 +69,8 @@ const readers: readonly (readonly [start: RegExp, read: LoginReader])[] = [
 ];
 
 /** `text` has the same bytes, as Latin-1. */
-export function passwordsIn(bytes: Buffer, text = bytes.toString('latin1')): readonly Range[] {
-  const ranges: Range[] = [];
+export function passwordsIn(bytes: Buffer, text = bytes.toString('latin1')): readonly OffsetRange[] {
+  const ranges: OffsetRange[] = [];
   for (const [start, read] of readers)
     for (const match of text.matchAll(start))
       try {
@@ -88,8 +88,8 @@ function groupsOf(pattern: RegExp): LoginReader {
 }
 
 /** https://redis.io/docs/latest/develop/reference/protocol-spec */
-function respCommand(fields: Fields, [, count]: RegExpExecArray): readonly Range[] {
-  const words: Range[] = [];
+function respCommand(fields: Fields, [, count]: RegExpExecArray): readonly OffsetRange[] {
+  const words: OffsetRange[] = [];
   while (words.length < Math.min(Number(count), maxRedisWords)) {
     const [head, length] =
       /^\$(\d{1,4})\r\n/.exec(fields.textOf({ start: fields.offset, end: fields.offset + 8 })) ?? [];
@@ -101,12 +101,12 @@ function respCommand(fields: Fields, [, count]: RegExpExecArray): readonly Range
   return redisPasswords(fields, words);
 }
 
-function inlineCommand(fields: Fields, match: RegExpExecArray): readonly Range[] {
+function inlineCommand(fields: Fields, match: RegExpExecArray): readonly OffsetRange[] {
   const words = groupsOf(/"((?:[^"\\]|\\.){0,9999})"|'((?:[^'\\]|\\.){0,9999})'|([^ \t]+)/dg)(fields, match);
   return redisPasswords(fields, [...words].slice(0, maxRedisWords));
 }
 
-function redisPasswords(fields: Fields, words: readonly Range[]): readonly Range[] {
+function redisPasswords(fields: Fields, words: readonly OffsetRange[]): readonly OffsetRange[] {
   const texts = words.map((word) => fields.textOf(word).toLowerCase());
   const [command] = texts;
   // `AUTH [user] password`. A longer line is a sentence.
@@ -122,7 +122,7 @@ function redisPasswords(fields: Fields, words: readonly Range[]): readonly Range
 }
 
 /** The messages `p` after the startup message: https://www.postgresql.org/docs/current/protocol-message-formats.html */
-function* postgresLogin(fields: Fields, { 0: version, index }: RegExpExecArray): Iterable<Range> {
+function* postgresLogin(fields: Fields, { 0: version, index }: RegExpExecArray): Iterable<OffsetRange> {
   if (version !== '') {
     fields.offset = index - 4;
     fields.take(fields.integer(4) - 4);
@@ -139,7 +139,7 @@ function* postgresLogin(fields: Fields, { 0: version, index }: RegExpExecArray):
 const mqttFlags = { user: 0x80, password: 0x40, will: 0x04 };
 
 /** MQTT 3.1, 3.1.1 and 5: https://docs.oasis-open.org/mqtt/mqtt/v5.0/mqtt-v5.0.html, section 3.1. */
-function* mqttConnect(fields: Fields): Iterable<Range> {
+function* mqttConnect(fields: Fields): Iterable<OffsetRange> {
   // A bridge of Mosquitto sets the highest bit of the version.
   const hasProperties = fields.integer(1) % 0x80 === 5;
   const flags = fields.integer(1);
@@ -159,7 +159,7 @@ function* mqttConnect(fields: Fields): Iterable<Range> {
 const mqttNumberSizes: Readonly<Record<number, number>> = { 17: 4, 23: 1, 25: 1, 33: 2, 34: 2, 39: 4 };
 const mqttPropertyIds = { authenticationData: 22, userProperty: 38 };
 
-function* mqttProperties(fields: Fields): Iterable<Range> {
+function* mqttProperties(fields: Fields): Iterable<OffsetRange> {
   const length = fields.varint();
   for (const end = fields.offset + length; fields.offset < end;) {
     const id = fields.integer(1);
@@ -172,7 +172,7 @@ function* mqttProperties(fields: Fields): Iterable<Range> {
 }
 
 /** `start-ok`, `secure-ok` and `update-secret` of a connection: https://www.rabbitmq.com/amqp-0-9-1-reference */
-function amqpLogin(fields: Fields, [, method]: RegExpExecArray): readonly Range[] {
+function amqpLogin(fields: Fields, [, method]: RegExpExecArray): readonly OffsetRange[] {
   if (method === '\x0b') {
     fields.sized(4); // client properties
     fields.sized(1); // mechanism
@@ -181,7 +181,7 @@ function amqpLogin(fields: Fields, [, method]: RegExpExecArray): readonly Range[
 }
 
 /** SaslAuthenticate, or the bare token after version 0 of SaslHandshake: https://kafka.apache.org/protocol */
-function kafkaLogin(fields: Fields, { 1: version, index }: RegExpExecArray): readonly Range[] {
+function kafkaLogin(fields: Fields, { 1: version, index }: RegExpExecArray): readonly OffsetRange[] {
   const end = index + fields.bytes.readUInt32BE(index - 4);
   fields.take(4); // correlation id
   const idLength = fields.integer(2);
@@ -195,12 +195,12 @@ function kafkaLogin(fields: Fields, { 1: version, index }: RegExpExecArray): rea
 }
 
 /** Binary data in BSON has a little-endian length and a subtype: https://bsonspec.org/spec.html */
-function mongodbPayload(fields: Fields): readonly Range[] {
+function mongodbPayload(fields: Fields): readonly OffsetRange[] {
   return saslPassword(fields, fields.take(fields.bytes.readUInt32LE(fields.take(5).start)));
 }
 
 /** The password of PLAIN (RFC 4616) or AMQPLAIN, or all of an unknown mechanism. SCRAM (RFC 5802) sends no password. */
-function saslPassword(fields: Fields, message: Range): readonly Range[] {
+function saslPassword(fields: Fields, message: OffsetRange): readonly OffsetRange[] {
   const text = fields.textOf(message);
   if (/^([ny]|p=[\w-]+),[^,]*,n=|^c=[\w+/=]+,r=/.test(text)) return [];
   const [user = ''] = /^\x05LOGINS.*\x08PASSWORDS.{4}|^[^\0]*\0[^\0]+\0/s.exec(text) ?? [];

@@ -5,7 +5,7 @@
  */
 
 import { credentialWord, isCredentialName } from './credential-names.ts';
-import type { Range } from './value-search.ts';
+import type { OffsetRange } from './value-search.ts';
 
 const colourCode = String.raw`\x1b\[[\d;]{1,12}m`;
 const colour = `(?:${colourCode}){0,3}`;
@@ -68,13 +68,13 @@ const bareValue = new RegExp(
 );
 
 interface Found {
-  readonly ranges: readonly Range[];
+  readonly ranges: readonly OffsetRange[];
   /** The offset at which the search continues. */
   readonly end: number;
 }
 
-export function namedCredentialsIn(text: string): readonly Range[] {
-  const ranges: Range[] = [];
+export function namedCredentialsIn(text: string): readonly OffsetRange[] {
+  const ranges: OffsetRange[] = [];
   let offset = 0;
   while (matchAt(restOfName, text, offset)) {
     offset = restOfName.lastIndex;
@@ -115,7 +115,7 @@ function bareValueAt(text: string, offset: number): Found | undefined {
 }
 
 function joinedStringAt(text: string, offset: number): Found | undefined {
-  const ranges: Range[] = [];
+  const ranges: OffsetRange[] = [];
   for (let part = stringAt(text, offset); part !== undefined; part = stringAt(text, nextLiteral.lastIndex)) {
     ranges.push(...part.ranges);
     if (!matchAt(nextLiteral, text, part.end)) return { ranges, end: part.end };
@@ -143,7 +143,7 @@ function stringAt(text: string, offset: number): Found | undefined {
 
 /** The values in a list or an object. A field extends the name: `tokens.ann` is a credential, but `auth.user` is not. */
 export function itemsAt(text: string, start: number, name: string): Found {
-  const ranges: Range[] = [];
+  const ranges: OffsetRange[] = [];
   /** For each open bracket, whether its current value is a credential. */
   const levels: boolean[] = [];
   const brackets: string[] = [];

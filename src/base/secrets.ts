@@ -7,7 +7,7 @@
 import { passwordsIn } from './logins.ts';
 import { getOrCreate } from './maps.ts';
 import { namedCredentialsIn } from './named-credentials.ts';
-import { groupsIn, type Range, ValueSearch } from './value-search.ts';
+import { groupsIn, type OffsetRange, ValueSearch } from './value-search.ts';
 import { wireCredentialsIn } from './wire-credentials.ts';
 
 export const maskByte = '*'.charCodeAt(0);
@@ -78,9 +78,9 @@ class Masker {
   }
 
   /** The ranges may overlap, and have no order. */
-  #rangesIn({ buffer, byteOffset, length }: Uint8Array): readonly Range[] {
+  #rangesIn({ buffer, byteOffset, length }: Uint8Array): readonly OffsetRange[] {
     const bytes = Buffer.from(buffer, byteOffset, length);
-    const ranges: Range[] = [];
+    const ranges: OffsetRange[] = [];
     for (let offset = 0; offset < length; offset += windowBytes) {
       const window = bytes.subarray(offset, offset + windowBytes + overlapBytes);
       const text = window.toString('latin1');
@@ -98,7 +98,7 @@ class Masker {
     return masked + text.slice(masked.length);
   }
 
-  #rangesInText(text: string, onWire: readonly Range[] = []): readonly Range[] {
+  #rangesInText(text: string, onWire: readonly OffsetRange[] = []): readonly OffsetRange[] {
     const named = [...namedCredentialsIn(text), ...onWire].filter(({ start, end }) => {
       const [firstWord = ''] = text.slice(start, end).split(' ', 1);
       return !this.#secrets.messageIds.has(firstWord);
@@ -131,7 +131,7 @@ export function withMaskedLogins(bytes: Buffer): Uint8Array {
   return withMaskedRanges(bytes, passwordsIn(bytes.subarray(0, overlapBytes)));
 }
 
-function withMaskedRanges(bytes: Uint8Array, ranges: readonly Range[]): Uint8Array {
+function withMaskedRanges(bytes: Uint8Array, ranges: readonly OffsetRange[]): Uint8Array {
   if (ranges.length === 0) return bytes;
   const copy = new Uint8Array(bytes);
   for (const { start, end } of ranges) copy.fill(maskByte, start, end);

@@ -4,7 +4,7 @@
  */
 
 /** Offsets in a text or in bytes. */
-export interface Range {
+export interface OffsetRange {
   readonly start: number;
   readonly end: number;
 }
@@ -38,7 +38,7 @@ export class ValueSearch {
   }
 
   /** The ranges may overlap, and have no order. */
-  rangesIn(text: string): readonly Range[] {
+  rangesIn(text: string): readonly OffsetRange[] {
     if (this.#values.length === 0) return [];
     const ranges = this.#withoutAnchor.flatMap((pattern) => groupsIn(text, pattern));
     let hash = 0;
@@ -61,7 +61,7 @@ export class ValueSearch {
    * The starts of values before an ellipsis, and their ends after one. A run shortens some texts itself, such as the
    * last words of a program.
    */
-  cutRangesIn(text: string): readonly Range[] {
+  cutRangesIn(text: string): readonly OffsetRange[] {
     return groupsIn(text, /(…|\.{3,})/dg).flatMap((ellipsis) =>
       this.#values.flatMap((value) => [
         ...startBefore(value, text, ellipsis.start),
@@ -92,8 +92,8 @@ function nextHash(hash: number, code: number): number {
 }
 
 /** The range of the first matching group of each match. `matchAll` would copy the pattern in each call. */
-export function groupsIn(text: string, pattern: RegExp): readonly Range[] {
-  const ranges: Range[] = [];
+export function groupsIn(text: string, pattern: RegExp): readonly OffsetRange[] {
+  const ranges: OffsetRange[] = [];
   pattern.lastIndex = 0;
   for (let match = pattern.exec(text); match !== null; match = pattern.exec(text)) {
     const [start = 0, end = 0] = match.indices?.slice(1).find((group) => group !== undefined) ?? [];
@@ -138,7 +138,7 @@ function base64Pattern(encoded: string): string {
 }
 
 /** The longest start of `value` that `text` has before the offset `end`. */
-function startBefore(value: string, text: string, end: number): Range[] {
+function startBefore(value: string, text: string, end: number): OffsetRange[] {
   const before = text.slice(Math.max(0, end - value.length), end);
   const head = value.slice(0, minCutLength);
   for (let index = before.indexOf(head); index >= 0; index = before.indexOf(head, index + 1))
@@ -147,7 +147,7 @@ function startBefore(value: string, text: string, end: number): Range[] {
 }
 
 /** The longest end of `value` that `text` has from the offset `start` on. */
-function endAfter(value: string, text: string, start: number): Range[] {
+function endAfter(value: string, text: string, start: number): OffsetRange[] {
   const head = text.slice(start, start + minCutLength);
   if (head.length < minCutLength) return [];
   for (let index = value.indexOf(head); index >= 0; index = value.indexOf(head, index + 1))

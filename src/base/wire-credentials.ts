@@ -4,7 +4,7 @@
 import { isCredentialName } from './credential-names.ts';
 import { passwordsIn } from './logins.ts';
 import { itemsAt } from './named-credentials.ts';
-import { groupsIn, type Range } from './value-search.ts';
+import { groupsIn, type OffsetRange } from './value-search.ts';
 
 /** With the proof of SCRAM, or with its salt and the server's signature, anyone could test guesses (RFC 5802). */
 const scram = /,p=(?<=,r=[^,]{1,200},p=)([a-z\d+/]+={0,2})|,s=([a-z\d+/]{1,200}={0,2}),i=\d/dgi;
@@ -29,7 +29,7 @@ const socketIoConnect =
   /40(?<=(?:^|\r\n|\x1e|\d:|\x81(?:[\0-\x7d]|\x7e..|[\x80-\xfd].{4}|\xfe.{6}))40)(?:\/[^,]{0,100},)?(?!\{"sid")(\{)"/dgs;
 
 /** `text` has the same bytes, as Latin-1. The ranges may overlap, and have no order. */
-export function wireCredentialsIn(bytes: Buffer, text: string): readonly Range[] {
+export function wireCredentialsIn(bytes: Buffer, text: string): readonly OffsetRange[] {
   return [
     ...passwordsIn(bytes, text),
     ...[scram, subprotocol].flatMap((pattern) => groupsIn(text, pattern)),
@@ -38,7 +38,7 @@ export function wireCredentialsIn(bytes: Buffer, text: string): readonly Range[]
   ];
 }
 
-function namedValuesIn(text: string, pattern: RegExp): readonly Range[] {
+function namedValuesIn(text: string, pattern: RegExp): readonly OffsetRange[] {
   return Array.from(text.matchAll(pattern)).flatMap(({ groups, indices }) => {
     const [start = 0, end = 0] = indices?.groups?.value ?? [];
     return isCredentialName(groups?.name ?? '', 'data') ? { start, end } : [];
@@ -46,7 +46,7 @@ function namedValuesIn(text: string, pattern: RegExp): readonly Range[] {
 }
 
 /** An object that was cut may contain the next ones, which need no search of their own. */
-function socketIoCredentialsIn(text: string): readonly Range[] {
+function socketIoCredentialsIn(text: string): readonly OffsetRange[] {
   let searchedEnd = 0;
   return groupsIn(text, socketIoConnect).flatMap(({ start }) => {
     if (start < searchedEnd) return [];

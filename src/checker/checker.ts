@@ -20,7 +20,7 @@ import type {
   Violation,
   ViolationDetails,
 } from '../contract/index.ts';
-import { Cluster } from './cluster/cluster.ts';
+import { ObservedCluster } from './cluster/cluster.ts';
 import { type Origin, type RunFindings, ViolationLog } from './findings.ts';
 import { invariants } from './invariants/index.ts';
 import type { Invariant, InvariantReporter } from './invariants/invariant.ts';
@@ -29,7 +29,7 @@ import { StoredFirst, storedFirstChecks } from './invariants/stored-first.ts';
 import { Leaders } from './leaders.ts';
 import type { MessageChecker } from './messages/message-checker.ts';
 import { never } from './messages/records.ts';
-import type { RunFacts } from './run-facts.ts';
+import type { CheckerFacts } from './run-facts.ts';
 import { RunFaults } from './run-faults.ts';
 import { RunHistory, type RunHistoryOptions } from './run-history.ts';
 
@@ -50,7 +50,7 @@ const adviceOnFailedSend =
 const adviceOnLateRefusal = 'a service may refuse a load or a size, but must do so within a second';
 
 /** Without uniform agreement, a peer that crashes may lose a message that it has delivered. */
-function mustStoreFirst({ guarantees, nodes, mayAllRestart = false }: RunFacts): boolean {
+function mustStoreFirst({ guarantees, nodes, mayAllRestart = false }: CheckerFacts): boolean {
   const isAgreementWeak = !guarantees.uniform && nodes.some((node) => node?.isPeer);
   return guarantees.persisted && mayAllRestart && !isAgreementWeak;
 }
@@ -68,14 +68,14 @@ export class Checker implements Events {
    */
   readonly skippedChecks: string[] = [];
   /** Undefined if no node is a replica and there are no custom properties. Most invariants need it. */
-  readonly cluster: Cluster | undefined;
+  readonly cluster: ObservedCluster | undefined;
   /** Undefined if its rule does not apply. It must be notified of every durable change to a disk. */
   readonly storedFirst: StoredFirst | undefined;
   readonly leaders: Leaders;
   readonly history: RunHistory;
   readonly faults: RunFaults;
   readonly messages: MessageChecker;
-  readonly #facts: RunFacts;
+  readonly #facts: CheckerFacts;
   readonly #endsRun: CheckerOptions['endsRun'];
   readonly #programs: readonly (string | undefined)[];
   readonly #violations = new ViolationLog();
@@ -95,7 +95,7 @@ export class Checker implements Events {
     const { facts, properties } = options;
     const hasCluster = properties.length > 0 || facts.nodes.some((node) => node?.role === 'replica');
     this.leaders = new Leaders(facts.nowUs);
-    const cluster = hasCluster ? new Cluster(facts, this.leaders) : undefined;
+    const cluster = hasCluster ? new ObservedCluster(facts, this.leaders) : undefined;
     const isOutsideModel = (node: NodeId, room: RoomId) => this.isOutsideModel({ nodes: [node], room });
     this.#facts = facts;
     this.#endsRun = options.endsRun;
@@ -380,7 +380,7 @@ export class Checker implements Events {
     return cluster.durability.hasReadableDisks || hasRevealingRestart;
   }
 
-  #createInvariant(invariant: Invariant, cluster: Cluster): Property {
+  #createInvariant(invariant: Invariant, cluster: ObservedCluster): Property {
     const { checks, needs } = invariant;
     const { observes } = this.#facts;
     const readsDisks = cluster.durability.hasReadableDisks || this.storedFirst !== undefined;
@@ -415,7 +415,7 @@ export class Checker implements Events {
     return { nameOf, report };
   }
 
-  #createProperty(factory: PropertyFactory, cluster: Cluster): Property {
+  #createProperty(factory: PropertyFactory, cluster: ObservedCluster): Property {
     const { name: property, checks, livenessChecks = [] } = factory;
     const { nodes, rooms, retention, observes, deadlines, nowUs } = this.#facts;
     const reportViolation = (check: string, finding: ViolationDetails) => {

@@ -14,13 +14,13 @@ export {
   exemptions,
   type Miss,
 } from './messages/exemptions.ts';
-export type { FaultPeriod, Path } from './messages/fault-log.ts';
+export type { DeliveryPath, FaultPeriod } from './messages/fault-log.ts';
 export type * from './messages/findings.ts';
 export type { Ledger, LedgerEntry, LedgerState } from './messages/ledger.ts';
 export { MessageChecker } from './messages/message-checker.ts';
 export { minOutageUs, type Outage } from './messages/outages.ts';
 export type { Read } from './messages/reads.ts';
-export { type MessageRecord, nameOfMessage, type Receiver, type Room } from './messages/records.ts';
+export { type MessageRecord, nameOfMessage, type Receiver, type RoomRecord } from './messages/records.ts';
 export { builtInProperties } from './properties.ts';
 export type { RunFaults } from './run-faults.ts';
 export type { RunHistory } from './run-history.ts';

@@ -1,7 +1,7 @@
 import type { Guarantees, Model, NodeId, PropertyContext } from '../contract/index.ts';
 
 /** The facts of a simulated run that are known before it starts, and its clock. */
-export interface RunFacts
+export interface CheckerFacts
   extends Pick<PropertyContext, 'nodes' | 'rooms' | 'retention' | 'observes' | 'deadlines' | 'nowUs'> {
   readonly guarantees: Guarantees;
   /** Default: fair-loss links and crash-recovery. */

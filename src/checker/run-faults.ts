@@ -3,7 +3,7 @@
 import type { LinkOutage, MessageId, NodeId, Operation, Property } from '../contract/index.ts';
 import type { FaultPlace, HistoryFact } from './messages/events.ts';
 import { handlerReactionUs } from './messages/fault-log.ts';
-import type { RunFacts } from './run-facts.ts';
+import type { CheckerFacts } from './run-facts.ts';
 
 /**
  * The effect of a random fault on one packet.
@@ -23,7 +23,7 @@ export class RunFaults implements Property {
   /** For each server, the time of the latest packet that it sent or that was sent to it. */
   readonly #lastTrafficUs: Float64Array;
   readonly #lastServer: NodeId;
-  readonly #facts: RunFacts;
+  readonly #facts: CheckerFacts;
   readonly #add: (fact: HistoryFact) => void;
   readonly #paused = new Map<NodeId, NamedFault>();
   readonly #disconnected = new Map<NodeId, NamedFault>();
@@ -40,7 +40,7 @@ export class RunFaults implements Property {
    */
   readonly #latestPeers: Int32Array;
 
-  constructor(facts: RunFacts, add: (fact: HistoryFact) => void) {
+  constructor(facts: CheckerFacts, add: (fact: HistoryFact) => void) {
     this.#facts = facts;
     this.#add = add;
     this.#lastServer = facts.nodes.findLastIndex((node) => node?.role !== 'client');

@@ -16,7 +16,7 @@ import type {
   RoomId,
   ViolationDetails,
 } from '../contract/index.ts';
-import type { Cluster } from './cluster/cluster.ts';
+import type { ObservedCluster } from './cluster/cluster.ts';
 import type { RoomLog } from './cluster/room-log.ts';
 import { EventTimes } from './event-times.ts';
 import type { StoredFirst } from './invariants/stored-first.ts';
@@ -26,7 +26,7 @@ import type { Pending } from './messages/findings.ts';
 import { MessageChecker } from './messages/message-checker.ts';
 import type { Read, ReadGaps } from './messages/reads.ts';
 import { type MessageCheckerOptions, type MessageRecord, never } from './messages/records.ts';
-import type { RunFacts } from './run-facts.ts';
+import type { CheckerFacts } from './run-facts.ts';
 import { SentBytes } from './sent-bytes.ts';
 
 export interface RunHistoryOptions
@@ -41,8 +41,8 @@ export interface RunHistoryOptions
     | 'isCompressed'
     | 'hasWrongClocks'
   > {
-  readonly facts: RunFacts;
-  readonly cluster: Cluster | undefined;
+  readonly facts: CheckerFacts;
+  readonly cluster: ObservedCluster | undefined;
   readonly storedFirst?: Pick<StoredFirst, 'holders'> | undefined;
   /** Whether the scenario states a latency limit. If not, latency is checked only if clients report connections. */
   readonly hasLatencyLimit: boolean;
@@ -68,8 +68,8 @@ export class RunHistory implements Property {
   readonly finalReads = new Map<string, Read>();
   /** Whether clients report their connections. Each message then has a deadline while its client is connected. */
   readonly reportsConnections: boolean;
-  readonly #facts: RunFacts;
-  readonly #cluster: Cluster | undefined;
+  readonly #facts: CheckerFacts;
+  readonly #cluster: ObservedCluster | undefined;
   readonly #storedFirst: RunHistoryOptions['storedFirst'];
   readonly #onEvent: RunHistoryOptions['onEvent'];
   /**

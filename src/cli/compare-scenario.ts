@@ -10,8 +10,8 @@ import { comparisonSummary } from '../report/scenario-comparison/summary.ts';
 import { scenarioComparisonText } from '../report/scenario-comparison/text.ts';
 import { formatError, InputError, type ScenarioError } from '../scenario/errors.ts';
 import { parseVariedKey } from '../scenario/varied-key.ts';
-import type { Candidate } from '../search/compare/scenarios.ts';
-import { runVariants, type Variant, type VariantResult } from '../search/compare/variants.ts';
+import type { ComparedProtocol } from '../search/compare/scenarios.ts';
+import { runVariants, type ScenarioVariant, type VariantResult } from '../search/compare/variants.ts';
 import { defaultOptions } from '../search/explore.ts';
 import { fileStemOf } from '../search/failures/file-names.ts';
 import { hasPrograms } from '../search/load/own-protocol.ts';
@@ -30,7 +30,7 @@ import { type Terminal, toolVersion } from './terminal.ts';
 
 export interface ScenarioRequest {
   readonly scenario: string;
-  readonly candidates: readonly Candidate[];
+  readonly candidates: readonly ComparedProtocol[];
   readonly vary?: readonly string[];
   readonly set?: readonly string[];
   readonly seed?: string;
@@ -44,10 +44,10 @@ export interface ScenarioRequest {
 interface RowOptions {
   readonly label: string;
   readonly set: readonly string[];
-  readonly candidate: Candidate | undefined;
+  readonly candidate: ComparedProtocol | undefined;
 }
 
-type LoadedRow = PlannedScenario & Pick<Variant, 'label' | 'fileStem'>;
+type LoadedRow = PlannedScenario & Pick<ScenarioVariant, 'label' | 'fileStem'>;
 
 /** @throws InputError before anything runs. */
 export async function compareScenario(request: ScenarioRequest, terminal: Terminal): Promise<ExitCode> {

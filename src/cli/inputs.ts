@@ -194,7 +194,7 @@ export interface PlannedScenario {
   readonly prepared: PreparedScenario;
 }
 
-export interface Plan {
+export interface PlannedInputs {
   readonly regressions: readonly Regression[];
   readonly scenarios: readonly PlannedScenario[];
   /** Names the skipped scenarios: tutti's Linux examples, and those in a folder that are marked `large: true`. */
@@ -213,7 +213,7 @@ export function withOwnRegressions(given: readonly string[]): readonly string[] 
 }
 
 /** Reads all scenarios and regressions. @throws InputError with every mistake, before anything runs. */
-export function planScenarios(given: readonly string[], request: ScenarioRequest): Plan {
+export function planScenarios(given: readonly string[], request: ScenarioRequest): PlannedInputs {
   const found = findScenarioFiles(given);
   if (found.errors.length > 0) throw new InputError(found.errors);
   const requested = [...given, ...found.files.filter((file) => !found.inFolders.has(file))];

@@ -3,7 +3,7 @@
 import { InputError } from '../api/inputs.ts';
 import { looksRandom, masked } from '../base/secrets.ts';
 import { type EventFilter, isUntil } from '../explain/trace/event-list.ts';
-import { type LogEntry, RunLog } from '../explain/trace/run-log.ts';
+import { RunLog, type RunLogEntry } from '../explain/trace/run-log.ts';
 import { colorsAt } from '../report/format.ts';
 import { type LogLine, logLineFormatter, logLineReader } from '../report/log-text.ts';
 import { machineNameOf, nodeNamesOf, type RunInProgress, type RunOptions, SecretsSoFar } from '../run/index.ts';
@@ -32,11 +32,11 @@ export class LiveLog {
   readonly #terminal: Terminal;
   readonly #log: RunLog;
   readonly #secrets: SecretsSoFar;
-  readonly #isChosen: (logged: LogEntry) => boolean;
-  readonly #linesOf: (logged: LogEntry) => readonly LogLine[];
+  readonly #isChosen: (logged: RunLogEntry) => boolean;
+  readonly #linesOf: (logged: RunLogEntry) => readonly LogLine[];
   readonly #format: (line: LogLine) => string;
   /** Complete, and not yet printed. */
-  readonly #waiting: LogEntry[] = [];
+  readonly #waiting: RunLogEntry[] = [];
 
   constructor({ options, filesRead }: RunInProgress, request: LogRequest, terminal: Terminal) {
     const { nodes, nameOf, isChosen } = chooseNodes(request.logs, options);
@@ -72,10 +72,10 @@ export class LiveLog {
     this.#terminal.printAtOnce(this.#request.json ? 'stderr' : 'stdout', text);
   }
 
-  #print(entries: readonly LogEntry[], nowUs: number): void {
+  #print(entries: readonly RunLogEntry[], nowUs: number): void {
     const waiting = this.#waiting;
     for (const logged of entries) if (this.#isChosen(logged)) waiting.push(logged);
-    const mustWait = ({ entry, output = '' }: LogEntry) =>
+    const mustWait = ({ entry, output = '' }: RunLogEntry) =>
       this.#secrets.areMasked && nowUs < entry.atUs + tokenDelayUs && output.split(/[^\w.+/-]/).some(looksRandom);
     const firstWaiting = waiting.findIndex(mustWait);
     const ready = waiting.splice(0, firstWaiting < 0 ? waiting.length : firstWaiting);
@@ -94,7 +94,7 @@ export function chooseNodes(logs: LogRequest['logs'], run: Run) {
   return {
     nodes: names.filter((name) => chosen.has(name)),
     nameOf,
-    isChosen: ({ entry, output }: LogEntry) => output === undefined || chosen.has(nameOf(entry.node)),
+    isChosen: ({ entry, output }: RunLogEntry) => output === undefined || chosen.has(nameOf(entry.node)),
   };
 }
 

@@ -6,13 +6,13 @@ import https from 'node:https';
 import { isIP } from 'node:net';
 import { groupOf } from '../contract/groups.ts';
 import { type CommandArgument, type CommandSpec, commandName, type Operation } from '../contract/index.ts';
-import type { Cluster, Server } from './config.ts';
+import type { Cluster, ClusterServer } from './config.ts';
 import { isSameSecret, Listener } from './listener.ts';
 import type { Monitor } from './monitor.ts';
 
 export interface AdminOptions {
   readonly cluster: Cluster;
-  readonly self: Server;
+  readonly self: ClusterServer;
   readonly monitor: Monitor;
   readonly unreachable: () => readonly string[];
   readonly perform: (operation: Operation) => void;
@@ -64,7 +64,7 @@ async function respond(
  * browser then still sends that domain as `Host`. A missing header is allowed, because browsers always send it and some
  * health checkers do not.
  */
-function isOwnHost(header: string | undefined, { admin, address }: Server): boolean {
+function isOwnHost(header: string | undefined, { admin, address }: ClusterServer): boolean {
   if (header === undefined) return true;
   const [, ipv6, name] = /^(?:\[(.+)\]|([^:]+))(?::\d+)?$/.exec(header.toLowerCase()) ?? [];
   const host = ipv6 ?? name ?? '';
@@ -75,7 +75,11 @@ function isOwnHost(header: string | undefined, { admin, address }: Server): bool
  * A replica must reach a majority of its own shard, and a gateway a majority of every shard. The size of a majority
  * ignores spare replicas. But a reachable spare counts toward it, because only the protocol knows the current voters.
  */
-function reachesMajorities({ servers, topology }: Cluster, self: Server, unreachable: readonly string[]): boolean {
+function reachesMajorities(
+  { servers, topology }: Cluster,
+  self: ClusterServer,
+  unreachable: readonly string[],
+): boolean {
   const replicas = servers.map(({ spec }) => spec).filter(({ role }) => role === 'replica');
   return (self.spec.role === 'replica' ? [self.spec] : replicas).every(({ shard }) => {
     const group = replicas.filter((replica) => replica.shard === shard);
@@ -118,7 +122,11 @@ function parseArgument(text: string, kind: CommandArgument | undefined): unknown
 }
 
 /** Returns the allowed values of a command's argument, or undefined if any value is allowed. */
-function choicesOf(kind: CommandArgument, { topology, servers }: Cluster, self: Server): readonly string[] | undefined {
+function choicesOf(
+  kind: CommandArgument,
+  { topology, servers }: Cluster,
+  self: ClusterServer,
+): readonly string[] | undefined {
   const upTo = (length: number) => Array.from({ length }, (_, nth) => `${nth + 1}`);
   if (kind === 'room') return topology.rooms;
   if (kind === 'shard') return upTo(topology.shards);

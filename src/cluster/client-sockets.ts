@@ -11,7 +11,7 @@ import { shorten } from '../base/cut.ts';
 import { messageIdOf } from '../contract/bytes/index.ts';
 import type { AnyPacket, ClientRights, NodeId } from '../contract/index.ts';
 import { closeCodes, keepAliveMs, maxIdBytes, subprotocol, type Welcome } from './client/login.ts';
-import { type Cluster, type Server, type User, urlOf } from './config.ts';
+import { type Cluster, type ClusterServer, type User, urlOf } from './config.ts';
 import { hashOf, Listener } from './listener.ts';
 import type { Monitor } from './monitor.ts';
 import { corkUntilNextTick, type OnPacket } from './peers.ts';
@@ -54,7 +54,7 @@ export class ClientSockets {
   readonly #usage = new Map<NodeId, number>();
   readonly #timers: readonly NodeJS.Timeout[];
 
-  constructor(cluster: Cluster, self: Server, monitor: Monitor, onPacket: OnPacket) {
+  constructor(cluster: Cluster, self: ClusterServer, monitor: Monitor, onPacket: OnPacket) {
     const { tls, limits, topology, servers, users, protocol } = cluster;
     this.#cluster = cluster;
     this.#monitor = monitor;

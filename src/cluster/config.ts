@@ -108,14 +108,14 @@ const configSchema = mapping({
   }).prefault({}),
 });
 
-export type Config = z.output<typeof configSchema> & {
+export type ClusterConfig = z.output<typeof configSchema> & {
   readonly file: string;
   /** Resolves a path that is relative to the configuration file. */
   pathOf(path: string): string;
   errorAt(path: Path, message: string, remedy?: string): InputError;
 };
 
-export type Server = Config['nodes'][string] & {
+export type ClusterServer = ClusterConfig['nodes'][string] & {
   readonly id: NodeId;
   /** The node as the protocol defines it: name, role and code. */
   readonly spec: NodeSpec;
@@ -130,21 +130,21 @@ export interface User {
 }
 
 /** A configuration that is validated against its protocol. */
-export interface Cluster extends Pick<Config, 'file' | 'secret' | 'origins' | 'limits' | 'errorAt'> {
+export interface Cluster extends Pick<ClusterConfig, 'file' | 'secret' | 'origins' | 'limits' | 'errorAt'> {
   readonly protocol: Protocol;
   readonly codec: Codec<AnyPacket>;
   /** The topology, with the protocol's settings. */
   readonly topology: ClusterTopology;
   /** The settings that cannot change after the first start, because stored data and packets depend on them. */
   readonly identity: Readonly<Record<string, unknown>>;
-  readonly servers: readonly Server[];
+  readonly servers: readonly ClusterServer[];
   readonly users: readonly User[];
   /** The contents of the PEM files. */
   readonly tls: { readonly cert: string; readonly key: string; readonly ca: string | undefined } | undefined;
 }
 
 /** @throws InputError with every mistake by line and column, or FileError. */
-export function readConfig(file: string): Config {
+export function readConfig(file: string): ClusterConfig {
   const source = readSource(readText(file), file);
   if (!(source instanceof SourceDocument)) throw new InputError(source);
   const plain = toPlainData(source);
@@ -161,14 +161,14 @@ export function readConfig(file: string): Config {
 
 /** The WebSocket URL of a node. Undefined if the node accepts no clients. */
 export function urlOf(
-  { url, websocket }: Config['nodes'][string],
+  { url, websocket }: ClusterConfig['nodes'][string],
   { tls }: { readonly tls?: unknown },
 ): string | undefined {
   return url ?? (websocket && `${tls === undefined ? 'ws' : 'wss'}://${websocket.text}`);
 }
 
 /** @throws InputError if the configuration is invalid for this protocol. */
-export function clusterOf(config: Config, protocol: Protocol): Cluster {
+export function clusterOf(config: ClusterConfig, protocol: Protocol): Cluster {
   const { file, secret, origins, limits, errorAt } = config;
   const { codec } = protocol;
   if (protocol.model?.detector === 'perfect')
@@ -207,7 +207,7 @@ export function clusterOf(config: Config, protocol: Protocol): Cluster {
   return { file, secret, origins, limits, errorAt, protocol, codec, topology, identity, servers, users, tls };
 }
 
-function tiersOf({ topology, errorAt }: Config, { tiers: known = {} }: Protocol): ClusterTopology['tiers'] {
+function tiersOf({ topology, errorAt }: ClusterConfig, { tiers: known = {} }: Protocol): ClusterTopology['tiers'] {
   const { tiers = {} } = topology;
   for (const tier of Object.keys(tiers)) {
     const issue = findUnknownTier(tier, Object.keys(known));
@@ -216,7 +216,10 @@ function tiersOf({ topology, errorAt }: Config, { tiers: known = {} }: Protocol)
   return Object.fromEntries(Object.entries(known).map(([tier, { count }]) => [tier, tiers[tier] ?? count]));
 }
 
-function settingsOf({ settings, errorAt }: Config, { settings: known = {} }: Protocol): ClusterTopology['settings'] {
+function settingsOf(
+  { settings, errorAt }: ClusterConfig,
+  { settings: known = {} }: Protocol,
+): ClusterTopology['settings'] {
   const names = Object.keys(known);
   for (const [name, value] of Object.entries(settings)) {
     if (!names.includes(name))
@@ -232,7 +235,11 @@ function settingsOf({ settings, errorAt }: Config, { settings: known = {} }: Pro
   return Object.fromEntries(Object.entries(known).map(([name, setting]) => [name, settings[name] ?? setting.default]));
 }
 
-function buildNodeLayout({ errorAt }: Config, protocol: Protocol, topology: ClusterTopology): readonly NodeSpec[] {
+function buildNodeLayout(
+  { errorAt }: ClusterConfig,
+  protocol: Protocol,
+  topology: ClusterTopology,
+): readonly NodeSpec[] {
   try {
     return protocol.layout(topologyOf(topology));
   } catch (error) {
@@ -240,9 +247,9 @@ function buildNodeLayout({ errorAt }: Config, protocol: Protocol, topology: Clus
   }
 }
 
-type Layout = readonly Pick<Server, 'id' | 'spec'>[];
+type Layout = readonly Pick<ClusterServer, 'id' | 'spec'>[];
 
-function serversOf({ nodes, data, pathOf, errorAt }: Config, layout: Layout): readonly Server[] {
+function serversOf({ nodes, data, pathOf, errorAt }: ClusterConfig, layout: Layout): readonly ClusterServer[] {
   const names = layout.map(({ spec }) => spec.name);
   const remedy = `this topology has ${joinShortened(names)}`;
   const unknown = Object.keys(nodes).find((name) => !names.includes(name));
@@ -267,7 +274,7 @@ function serversOf({ nodes, data, pathOf, errorAt }: Config, layout: Layout): re
   });
 }
 
-function usersOf({ users, errorAt }: Config, slots: Layout): readonly User[] {
+function usersOf({ users, errorAt }: ClusterConfig, slots: Layout): readonly User[] {
   const owners = new Map<string | number, string>();
   return Object.entries(users).map(([name, user]) => {
     if (!/^[\w@-][\w@.-]{0,63}$/.test(name))
@@ -283,7 +290,7 @@ function usersOf({ users, errorAt }: Config, slots: Layout): readonly User[] {
   });
 }
 
-function tlsOf({ tls, pathOf, errorAt }: Config): Cluster['tls'] {
+function tlsOf({ tls, pathOf, errorAt }: ClusterConfig): Cluster['tls'] {
   const read = (key: string, path: string) => {
     try {
       const pem = readText(pathOf(path));

@@ -6,7 +6,7 @@
 import { mkdir, readdir, readFile, rename, rm, writeFile } from 'node:fs/promises';
 import { dirname, join, resolve } from 'node:path';
 import { InputError } from '../scenario/errors.ts';
-import type { Cluster, Server } from './config.ts';
+import type { Cluster, ClusterServer } from './config.ts';
 import { privateFileMode, privateFolderMode, sync } from './disk.ts';
 import { isLockFile, lockFolder } from './lock.ts';
 
@@ -19,7 +19,7 @@ const partialIdentityFile = 'node.json.partial';
 type Identity = Cluster['identity'];
 
 /** @throws InputError if the folder is not empty, or cannot be written. */
-export function initFolder(cluster: Cluster, { folder, spec }: Server): Promise<void> {
+export function initFolder(cluster: Cluster, { folder, spec }: ClusterServer): Promise<void> {
   return withFolderErrors(folder, async () => {
     const firstCreated = await mkdir(folder, { recursive: true, mode: privateFolderMode });
     const release = await lock(folder);
@@ -57,7 +57,7 @@ export function initFolder(cluster: Cluster, { folder, spec }: Server): Promise<
  *
  * @throws InputError if the folder is missing, in use, or belongs to another node. The folder stays unchanged.
  */
-export function openFolder(cluster: Cluster, { folder, spec }: Server): Promise<string> {
+export function openFolder(cluster: Cluster, { folder, spec }: ClusterServer): Promise<string> {
   return withFolderErrors(folder, async () => {
     const file = join(folder, identityFile);
     const found = migrated(await readIdentity(file), cluster);

@@ -14,7 +14,7 @@ import { randomBytes } from 'node:crypto';
 import { mkdir, readFile, rename } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
 import { InputError } from '../scenario/errors.ts';
-import type { Server } from './config.ts';
+import type { ClusterServer } from './config.ts';
 import { withFolderErrors, writeSynced } from './data-folder.ts';
 import { privateFolderMode, sync } from './disk.ts';
 
@@ -32,7 +32,7 @@ export class FolderIds {
   }
 
   /** Gives the folder an id if it has none. The caller must hold the folder's lock. @throws InputError */
-  static open({ folder, spec }: Server): Promise<FolderIds> {
+  static open({ folder, spec }: ClusterServer): Promise<FolderIds> {
     return withFolderErrors(folder, async () => {
       await mkdir(join(folder, 'peers'), { recursive: true, mode: privateFolderMode });
       const file = join(folder, 'id');
@@ -43,7 +43,7 @@ export class FolderIds {
     });
   }
 
-  recordFileOf({ spec }: Server): string {
+  recordFileOf({ spec }: ClusterServer): string {
     return join(this.#folder, 'peers', encodeURIComponent(spec.name));
   }
 
@@ -51,7 +51,7 @@ export class FolderIds {
    * Whether `id` is the recorded id of the peer. The first id of a replica is recorded. Other nodes have no votes or log
    * to lose, so they may return with any folder. Rejects if the disk fails.
    */
-  async recognizes(peer: Server, id: string): Promise<boolean> {
+  async recognizes(peer: ClusterServer, id: string): Promise<boolean> {
     const { name, role } = peer.spec;
     if (role !== 'replica' || this.#durable.get(name) === id) return true;
     const access = this.#lastAccess.then(() => keepFirst(this.recordFileOf(peer), id));

@@ -16,7 +16,7 @@ import net, { type Socket } from 'node:net';
 import tls from 'node:tls';
 import { ByteReader, ByteWriter, writeFrame } from '../contract/bytes/index.ts';
 import type { AnyPacket, NodeId } from '../contract/index.ts';
-import type { Cluster, Server } from './config.ts';
+import type { Cluster, ClusterServer } from './config.ts';
 import type { FolderIds } from './folder-ids.ts';
 import { FrameReader } from './frames.ts';
 import { isSameSecret, Listener } from './listener.ts';
@@ -48,7 +48,7 @@ export function corkUntilNextTick(socket: Socket): void {
 export class Peers {
   readonly listener: Listener;
   readonly #cluster: Cluster;
-  readonly #self: Server;
+  readonly #self: ClusterServer;
   readonly #folderIds: FolderIds;
   readonly #monitor: Monitor;
   readonly #onPacket: OnPacket;
@@ -58,7 +58,7 @@ export class Peers {
   readonly #cancel = new Map<NodeId, () => void>();
   #isClosed = false;
 
-  constructor(cluster: Cluster, self: Server, folderIds: FolderIds, monitor: Monitor, onPacket: OnPacket) {
+  constructor(cluster: Cluster, self: ClusterServer, folderIds: FolderIds, monitor: Monitor, onPacket: OnPacket) {
     this.#cluster = cluster;
     this.#self = self;
     this.#folderIds = folderIds;
@@ -97,7 +97,7 @@ export class Peers {
     for (const cancel of this.#cancel.values()) cancel();
   }
 
-  #dial(peer: Server, waitMs: number): void {
+  #dial(peer: ClusterServer, waitMs: number): void {
     const { host, port } = peer.address;
     const secure = this.#cluster.tls;
     const socket = secure === undefined ? net.connect({ host, port }) : tls.connect({ host, port, ca: secure.ca });
@@ -125,7 +125,7 @@ export class Peers {
     });
   }
 
-  async #onAnswer(socket: Socket, peer: Server, challenge: Uint8Array, answer: Uint8Array): Promise<void> {
+  async #onAnswer(socket: Socket, peer: ClusterServer, challenge: Uint8Array, answer: Uint8Array): Promise<void> {
     const reader = new ByteReader(answer);
     const proof = reader.bytes();
     const folderId = reader.text();
@@ -172,7 +172,7 @@ export class Peers {
   }
 
   /** Logs the reason for a refusal. After a disk error the answer is unknown, so this closes the connection. */
-  async #recognizes(socket: Socket, peer: Server, folderId: string): Promise<boolean> {
+  async #recognizes(socket: Socket, peer: ClusterServer, folderId: string): Promise<boolean> {
     const { name } = peer.spec;
     try {
       if (await this.#folderIds.recognizes(peer, folderId)) return true;

@@ -7,7 +7,7 @@ import type { AnyPacket, DiskError, NodeId, Observer, Process } from '../contrac
 import { InputError } from '../scenario/errors.ts';
 import { adminListener } from './admin.ts';
 import { ClientSockets } from './client-sockets.ts';
-import type { Cluster, Server } from './config.ts';
+import type { Cluster, ClusterServer } from './config.ts';
 import { openFolder } from './data-folder.ts';
 import { type OnDiskResult, realDisk } from './disk.ts';
 import { FolderIds } from './folder-ids.ts';
@@ -38,7 +38,7 @@ const portKeys = ['address', 'websocket', 'admin'] as const;
  *
  * @throws InputError if folder or ports cannot be used, or the process reports a `failure`.
  */
-export async function serve(cluster: Cluster, self: Server, options: ServeOptions): Promise<void> {
+export async function serve(cluster: Cluster, self: ClusterServer, options: ServeOptions): Promise<void> {
   checkAuthorization(cluster, self, options);
   checkEncryption(cluster, self, options);
   const files = await openFolder(cluster, self);
@@ -126,7 +126,7 @@ function isExposed(host: string | undefined): boolean {
 }
 
 /** @throws InputError if users on other machines could send any packet. Neither TLS nor `--insecure` prevents that. */
-function checkAuthorization({ protocol, errorAt }: Cluster, self: Server, { bind }: ServeOptions): void {
+function checkAuthorization({ protocol, errorAt }: Cluster, self: ClusterServer, { bind }: ServeOptions): void {
   const { websocket, url, spec } = self;
   if (websocket === undefined || protocol.admits !== undefined) return;
   const problem = `is not a loopback address, and ${protocol.name} has no admits() check`;
@@ -139,7 +139,11 @@ function checkAuthorization({ protocol, errorAt }: Cluster, self: Server, { bind
 }
 
 /** @throws InputError if messages would leave the machine unencrypted, without `--insecure`. */
-function checkEncryption({ tls, servers, errorAt }: Cluster, self: Server, { isInsecure, bind }: ServeOptions): void {
+function checkEncryption(
+  { tls, servers, errorAt }: Cluster,
+  self: ClusterServer,
+  { isInsecure, bind }: ServeOptions,
+): void {
   try {
     if (tls !== undefined) createSecureContext(tls);
   } catch (error) {
@@ -165,7 +169,7 @@ function checkEncryption({ tls, servers, errorAt }: Cluster, self: Server, { isI
 
 async function listen(
   { errorAt }: Cluster,
-  self: Server,
+  self: ClusterServer,
   listeners: Readonly<Record<(typeof portKeys)[number], Listener | undefined>>,
   bind: string | undefined,
   monitor: Monitor,

@@ -6,13 +6,13 @@ import { isObservation } from '../simulator/index.ts';
 import { type Conflict, hasTable } from './conflict/conflict.ts';
 import { fieldsOf, type RivalTest } from './conflict/excerpt.ts';
 import {
-  type History,
   handlerOf,
   isInterruption,
   isLate,
   originOf,
   sendOf,
   type Transition,
+  type TransitionHistory,
 } from './conflict/history.ts';
 import { rowsOf } from './conflict/rows.ts';
 import type { HopGraph } from './graph/hop-graph.ts';
@@ -79,9 +79,13 @@ function changeAt(graph: HopGraph, { histories }: Conflict, index: number): stri
 }
 
 /** Of too many replicas, keeps those that commit a rival, and then those of the last rows. */
-function columnsOf(graph: HopGraph, { histories, rivals }: Conflict, rows: readonly number[]): readonly History[] {
+function columnsOf(
+  graph: HopGraph,
+  { histories, rivals }: Conflict,
+  rows: readonly number[],
+): readonly TransitionHistory[] {
   const actors = [...rows, ...rivals.flatMap(({ commitIndex }) => commitIndex ?? [])].map((at) => graph.at(at).node);
-  const placeOf = (history: History) => actors.lastIndexOf(itemAt(history, 0).node);
+  const placeOf = (history: TransitionHistory) => actors.lastIndexOf(itemAt(history, 0).node);
   const kept = histories.toSorted((one, other) => placeOf(other) - placeOf(one)).slice(0, maxColumns);
   return histories.filter((history) => kept.includes(history));
 }

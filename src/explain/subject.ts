@@ -7,7 +7,7 @@ import { isFault, isPacketEntry, operationOf, type TraceEntry } from '../simulat
 import type { HopGraph, MessagePath } from './graph/hop-graph.ts';
 import { earlyEffectIndexOf, isAboutLateCopy, lateSyncIndexOf } from './late-copy.ts';
 
-export interface Subject {
+export interface FindingSubject {
   readonly graph: HopGraph;
   readonly finding: Finding;
   /** Undefined for a finding without a message, such as an exit. */
@@ -20,7 +20,7 @@ export interface Subject {
   readonly endIndex: number;
 }
 
-export type MessageSubject = Subject & { readonly path: MessagePath };
+export type MessageSubject = FindingSubject & { readonly path: MessagePath };
 
 const missingKinds: readonly FindingKind[] = ['lost', 'not-delivered', 'lost-update', 'diverged', 'still-pending'];
 
@@ -29,7 +29,7 @@ export function isStall({ kind, property }: Violation): boolean {
   return kind === 'stuck' || property === 'liveness';
 }
 
-export function subjectOf(graph: HopGraph, finding: Finding): Subject {
+export function subjectOf(graph: HopGraph, finding: Finding): FindingSubject {
   const { kind, check, event, messageId, stalledId, related = '' } = finding;
   const victim = victimOf(graph, finding);
   const isMissingKind = kind !== undefined && missingKinds.includes(kind);
@@ -100,7 +100,7 @@ function receiverOf({ graph, path, target, endIndex }: MessageSubject): NodeId {
 }
 
 /** Undefined unless some messages have reached a client, and all later ones have not. */
-export function totalStallOf({ graph, endIndex }: Pick<Subject, 'graph' | 'endIndex'>) {
+export function totalStallOf({ graph, endIndex }: Pick<FindingSubject, 'graph' | 'endIndex'>) {
   if (graph.trace.firstEvent > 0) return undefined;
   const sent = [...graph.paths.values()].filter((path) => path.sentIndex < endIndex && !path.isEdit);
   const worked = sent.filter(({ deliveries }) => deliveries.some(({ index }) => index < endIndex));
@@ -123,7 +123,7 @@ function stalledMessage({
   graph,
   target,
   endIndex,
-}: Pick<Subject, 'graph' | 'target' | 'endIndex'>): MessagePath | undefined {
+}: Pick<FindingSubject, 'graph' | 'target' | 'endIndex'>): MessagePath | undefined {
   if (!graph.isClient(target)) return undefined;
   const sent = [...graph.paths.values()].filter(
     (path) => path.sentIndex < endIndex && !path.isEdit && !graph.lacksStartOf(path),
@@ -179,7 +179,7 @@ function headOfLine(graph: HopGraph, path: MessagePath | undefined): MessagePath
  * Returns the index of the trace entry that the checker rejected. Returns undefined if the finding is that something
  * did not happen in time.
  */
-export function violatingIndexOf({ graph, finding, isMissing }: Subject): number | undefined {
+export function violatingIndexOf({ graph, finding, isMissing }: FindingSubject): number | undefined {
   if (isAboutLateCopy(finding)) return lateSyncIndexOf(graph, finding) ?? earlyEffectIndexOf(graph, finding);
   const { kind, event, atUs, messageId = '', related = '' } = finding;
   const [victim = 0] = finding.nodes;

@@ -21,7 +21,7 @@ import {
 } from './verdict.ts';
 
 /** How a replay compares with the run that its failure file has recorded. */
-export interface Recording {
+export interface ReplayMatch {
   /** `whole`: the case has all its faults and messages. `shrunk`: the shrinker has removed most of them. */
   readonly extent: 'whole' | 'shrunk' | 'shrunk to probes';
   /** Whether the failure file lists faults, but none of them was injected in this run. */
@@ -40,7 +40,7 @@ export interface Recording {
 }
 
 /** The verdict is `passed` if the run shows that the recorded finding is gone, and `known` covers all others. */
-export function judgeRecordedRun(run: RunFacts, recording: Recording): Judgement {
+export function judgeRecordedRun(run: RunFacts, recording: ReplayMatch): Judgement {
   const { findings } = judgeRun(run, { kind: 'passed' });
   const isEarlier = recording.missedFault !== undefined || recording.isMessageUntested;
   const { recorded, otherKeys, known } = recording;
@@ -57,7 +57,7 @@ export function judgeRecordedRun(run: RunFacts, recording: Recording): Judgement
  * bug may show after fewer faults in another run. Only a line whose scope excludes the recorded finding can waive a
  * finding with the same key and classes.
  */
-function waiverOf(finding: Finding, { recorded, known }: Recording): Waiver | null {
+function waiverOf(finding: Finding, { recorded, known }: ReplayMatch): Waiver | null {
   const isOtherEntry = !covers(recorded, finding);
   return knownWaiver(known, finding, (line) => excludes(line, recorded) || (isOtherEntry && !covers(line, recorded)));
 }
@@ -76,7 +76,7 @@ function mayHaltHideFinding(run: RunFacts, otherKeys: readonly FindingKey[], isE
   return stuck.length === 0 || stuck.some(({ key }) => !includesKey(otherKeys, key));
 }
 
-function coverageGapsOf(run: RunFacts, recording: Recording): readonly OpenQuestion[] {
+function coverageGapsOf(run: RunFacts, recording: ReplayMatch): readonly OpenQuestion[] {
   const { extent, lacksFaults, missedFault, skippedFaults } = recording;
   if (lacksFaults) return [unmet('none of the faults in the file happened', exploreAgain)];
   const isRequired = ({ kind, name, ofPpm }: UnmetExpectation) => {

@@ -34,8 +34,8 @@ import {
   type SystemLayer,
   sharedMemoryDirectory,
 } from './machine/files/source-tree.ts';
-import { type MachineOptions, ProgramMachine, type Version } from './machine/machine.ts';
-import { addressOf, codec, Hosts, type Packet } from './machine/network/index.ts';
+import { type MachineOptions, ProgramMachine, type ProgramVersion } from './machine/machine.ts';
+import { addressOf, codec, Hosts, type MachinePacket } from './machine/network/index.ts';
 import { PreemptionBudget } from './machine/preemption-budget.ts';
 import { SentTexts } from './machine/sent-texts.ts';
 import { SharedSetup } from './machine/shared-setup.ts';
@@ -47,7 +47,7 @@ import { type Placed, place } from './placement.ts';
 import { ProgramError } from './program-error.ts';
 import { locate, mountsOf, type ProgramPaths } from './project.ts';
 import { programReadBack } from './read-back.ts';
-import { failureOfCommand, type Setup } from './setup/run-setup.ts';
+import { failureOfCommand, type MachineSetup } from './setup/run-setup.ts';
 import { cachedSetupResult, type SetupResult } from './setup/setup-cache.ts';
 import { changesSharedFiles, SharedVolumes, type VolumeUse, volumeUsesOf } from './shared-volumes.ts';
 import { sometimesNamesOf } from './sometimes-names.ts';
@@ -447,7 +447,7 @@ function filesOfNextContainer(instance: Instance, startDateUs: number): SetupRes
 }
 
 /** An image that declares a volume usually fills it at its first start, which can take longer than the rest of a run. */
-function firstStartOf(program: Program, node: string): Setup['firstStart'] {
+function firstStartOf(program: Program, node: string): MachineSetup['firstStart'] {
   const { setup, role, after, unpacked, nodes, aliases } = program;
   if (setup !== undefined || role === 'client' || after.length > 0 || !unpacked?.config.volumes.length)
     return undefined;
@@ -458,7 +458,7 @@ function firstStartOf(program: Program, node: string): Setup['firstStart'] {
   };
 }
 
-function versionOf({ id, name, program, saved, filesRead, shares = [] }: Instance): Version {
+function versionOf({ id, name, program, saved, filesRead, shares = [] }: Instance): ProgramVersion {
   const { processSpec, diskImage } = withUser(program, processSpecOf(program, name, id));
   // `setup` is like a step of the image's build. A first start belongs to the first container.
   const ownMounts = mountPathsOf(program);
@@ -476,7 +476,7 @@ function nodeOf(
   diagnostics: Diagnostics,
   instances: readonly Instance[],
   parts: Pick<MachineOptions, 'hosts' | 'clientSetup' | 'preemptionBudget' | 'users' | 'allDiagnostics'>,
-): ProgramNodeSpec<Packet> {
+): ProgramNodeSpec<MachinePacket> {
   const { name, program, isFinalReader } = instance;
   const { role, restartUs, after, next } = program;
   const { processSpec, diskImage, stopSignal } = versionOf(instance);

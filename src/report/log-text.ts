@@ -2,7 +2,7 @@
 
 import { escapeLineBreaks, printable } from '../base/escape.ts';
 import { describeEvent } from '../explain/trace/describe.ts';
-import { type LogEntry, printableLines } from '../explain/trace/run-log.ts';
+import { printableLines, type RunLogEntry } from '../explain/trace/run-log.ts';
 import type { Finding } from '../judge/index.ts';
 import { findingsByKey, type NameOf, type RunResult, type TimelineStep } from '../run/index.ts';
 import { findingTitle } from './finding.ts';
@@ -33,7 +33,7 @@ export function findingLogLines(result: RunResult): LogLine[] {
 
 /** Merges the findings into the log. Each finding comes after the log lines of its event. */
 export function* logLines(
-  entries: readonly LogEntry[],
+  entries: readonly RunLogEntry[],
   findings: readonly LogLine[],
   nameOf: NameOf,
 ): Generator<LogLine> {
@@ -47,7 +47,7 @@ export function* logLines(
 }
 
 /** Returns a function that gives the lines of each entry. It must get the entries in order. */
-export function logLineReader(nameOf: NameOf): (logged: LogEntry) => readonly LogLine[] {
+export function logLineReader(nameOf: NameOf): (logged: RunLogEntry) => readonly LogLine[] {
   const absent = new Set<number>();
   return (logged) => {
     const { entry, output } = logged;

@@ -92,13 +92,13 @@ export function replayFact(file: string, options: CommandCall['options'] = {}): 
 }
 
 /** A run, or the search of a scenario. */
-export interface Pass extends Judgement {
+export interface PassedResult extends Judgement {
   readonly scenario: string;
   readonly counters: Counters;
 }
 
 /** Sums up all that one test of vitest has seen pass. */
-export function passSummary(passes: readonly Pass[]): Summary {
+export function passSummary(passes: readonly PassedResult[]): Summary {
   const scenarios = [...new Set(passes.map(({ scenario }) => scenario))];
   const counters = sumOfCounters(passes.map((pass) => pass.counters));
   const judgement = withoutCoverageGaps(mergeAll(passes));

@@ -3,9 +3,8 @@
  * Each event has fields for `jq` and a description for people. Byte arrays are shown as text if printable, else as hex;
  * long ones are shortened.
  */
-import type { RunOptions, RunResult } from '../run/index.ts';
-
-export type TraceEntry = Parameters<NonNullable<RunOptions['tracer']>['record']>[0];
+import type { RunResult } from '../run/index.ts';
+import type { TraceEntry } from '../simulator/engine/trace.ts';
 
 export interface TraceHeader {
   readonly toolVersion: string;

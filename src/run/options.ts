@@ -3,7 +3,7 @@ import type { HistoryEvent } from '../checker/index.ts';
 import type { Violation } from '../contract/index.ts';
 import type { Case, Scenario } from '../scenario/index.ts';
 import type { CheckpointOptions, Diagnosis, Simulator, SystemUnderTest, Tracer } from '../simulator/index.ts';
-import type { Recording } from '../simulator/random/index.ts';
+import type { RecordingMode } from '../simulator/random/index.ts';
 import type { TrafficSample } from './counters/traffic-sampler.ts';
 import type { Focus } from './focus.ts';
 import type { Milestone } from './milestones.ts';
@@ -83,7 +83,7 @@ export interface ExecutionOptions {
   /** Selects the events at which an intermediate digest of the run is saved. */
   readonly checkpoints?: CheckpointOptions | undefined;
   /** Records the decisions that differ from their defaults, and the events that faults waited for. */
-  readonly recordDecisions?: Recording;
+  readonly recordDecisions?: RecordingMode;
   /**
    * Maps the id of a decision or the name of an event in this run to the one that the case uses. Like
    * `IdTranslation`, but also gets the virtual time.

@@ -9,7 +9,7 @@ import { formatDuration } from '../scenario/index.ts';
 import type { Symptom as AnySymptom, Diagnosis, NodeOutput, Simulator } from '../simulator/index.ts';
 import type { Stuck, StuckCause } from './result.ts';
 
-export type Symptom = AnySymptom<StuckCause>;
+export type StuckSymptom = AnySymptom<StuckCause>;
 
 /** Why the run cannot continue. `rule` names the property and check under which the stall is reported. */
 export interface StuckReason {
@@ -36,14 +36,14 @@ interface StuckRun {
   readonly checker: Checker;
   readonly diagnosis: Diagnosis;
   /** The symptom attributed to an overloaded program, if there is one. */
-  readonly overload?: Symptom | undefined;
+  readonly overload?: StuckSymptom | undefined;
   /** A livelock that was detected during the wait. It counts as the cause, unless the diagnosis finds another. */
-  readonly loop?: Symptom | undefined;
+  readonly loop?: StuckSymptom | undefined;
 }
 
 export function explainStuck(
   { simulator, checker, diagnosis, loop, overload }: StuckRun,
-  observed: Symptom,
+  observed: StuckSymptom,
 ): StuckReason {
   const symptom = overload ?? observed;
   const { root = loop, output } = diagnosis.explain(symptom);
@@ -64,7 +64,7 @@ export function explainStuck(
  * vary from run to run for one bug. For example, `loop` and `overloaded` depend on event rates, and a dead connection
  * or an exit may be a coincidence.
  */
-function identifyStall({ cause, nodes, origin }: Symptom, checker: Checker): Pick<Violation, 'key' | 'file'> {
+function identifyStall({ cause, nodes, origin }: StuckSymptom, checker: Checker): Pick<Violation, 'key' | 'file'> {
   if (cause === 'crash-loop' || cause === 'not-ready') return checker.identifyFailure(cause, itemAt(nodes, 0), origin);
   return { key: { name: 'stuck' } };
 }

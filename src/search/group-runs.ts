@@ -26,7 +26,7 @@ import { finalCrashName, type RunResult } from '../run/index.ts';
 import type { Attempt } from './job.ts';
 import type { TestOutcome } from './report.ts';
 
-export type Outcome = Omit<TestOutcome, 'job'>;
+export type OutcomeInGroup = Omit<TestOutcome, 'job'>;
 
 export interface GroupContext {
   /** Whether the test injects a fault while the system first starts up. */
@@ -34,7 +34,7 @@ export interface GroupContext {
   /** Runs these tests together. Returns undefined if the search has ended. */
   attempt(names: readonly string[]): Promise<Attempt | undefined>;
   /** Records a test's outcome, replacing any earlier outcome of that test. */
-  settle(outcome: Outcome): void;
+  settle(outcome: OutcomeInGroup): void;
 }
 
 /** Makes runs until each test in `names` has a verdict. `first` is the run with all of them, which is already done. */
@@ -60,7 +60,7 @@ export async function decideGroup(
 }
 
 interface Outcomes {
-  readonly outcomes: readonly Outcome[];
+  readonly outcomes: readonly OutcomeInGroup[];
   /** The tests that need another run, in the order of the plan. */
   readonly again: readonly string[];
 }
@@ -114,7 +114,7 @@ function findingsOf(name: string, result: RunResult, ran: readonly string[]): re
   return result.findings.filter(({ test }) => owners.includes(test ?? itemAt(ran, 0)));
 }
 
-function outcomeOf(name: string, result: RunResult, findings: readonly Finding[]): Outcome {
+function outcomeOf(name: string, result: RunResult, findings: readonly Finding[]): OutcomeInGroup {
   const { tests } = result;
   const questions = hasDiedAtFinalCrash(result) ? [...result.questions, unreadAfterFinalCrash] : result.questions;
   const {
@@ -133,7 +133,11 @@ function outcomeOf(name: string, result: RunResult, findings: readonly Finding[]
   };
 }
 
-function withoutFigures(name: string, findings: readonly Finding[], questions: readonly OpenQuestion[]): Outcome {
+function withoutFigures(
+  name: string,
+  findings: readonly Finding[],
+  questions: readonly OpenQuestion[],
+): OutcomeInGroup {
   return {
     name,
     hasFindings: findings.length > 0,

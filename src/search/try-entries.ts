@@ -22,7 +22,7 @@ import type { Deadline } from './load/deadline.ts';
 import { type Shard, searchedFindingsOf, unsharded } from './report.ts';
 import type { OpenEntry, SeedLoop } from './seed-loop.ts';
 import { onEachWorker, type Pool } from './workers/pool.ts';
-import type { Task, TaskResult } from './workers/tasks.ts';
+import type { TaskResult, WorkerTask } from './workers/tasks.ts';
 
 interface TrialOptions {
   readonly deadline: Deadline;
@@ -36,7 +36,7 @@ interface Sides extends Pick<TrialOptions, 'deadline' | 'timeoutMs'> {
   readonly base: Base;
   /** The index of the scenario, for the base. */
   readonly scenario: number;
-  onChange(task: Task): Promise<TaskResult>;
+  onChange(task: WorkerTask): Promise<TaskResult>;
 }
 
 /** `firstSuite` is the index of the first scenario among the suites. */
@@ -58,7 +58,7 @@ export async function tryEntries(
   listener.onTrials?.(queue.length);
   const tryNext = async (worker: number) => {
     const open = defined(queue.shift(), 'an entry to try');
-    const onChange = async (task: Task) => {
+    const onChange = async (task: WorkerTask) => {
       const reply = await pool.run(task, worker);
       if (reply.kind === 'bug') loop.bug = reply;
       return reply;

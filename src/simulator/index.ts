@@ -19,8 +19,8 @@ export { blockBytes, crossesBlocks } from './disk/blocks.ts';
 export { type DiskDamage, lostDataCounters, type UnsyncedLoss, unsyncedLosses } from './disk/context.ts';
 export { fileNameRule, isFileName } from './disk/file-names.ts';
 export type { DiskFaults } from './disk/operations.ts';
-export type { FileTree } from './disk/volume.ts';
-export { Counters, type RunObserver } from './engine/event-log.ts';
+export type { FileTreeNode } from './disk/volume.ts';
+export { FaultCounters, type RunObserver } from './engine/event-log.ts';
 export { latencyDistribution } from './engine/latency.ts';
 export {
   broadcastOf,

@@ -1,5 +1,5 @@
 /** The frames of AMQP 0-9-1, with RabbitMQ's extensions: https://www.rabbitmq.com/amqp-0-9-1-reference */
-import { type Decoder, integerAt, type Protocol, textOrSize } from './decoder.ts';
+import { type Decoder, integerAt, textOrSize, type WireProtocol } from './decoder.ts';
 
 const protocolHeader = 'AMQP\0\0\x09\x01';
 const frameTypes = { method: 1, body: 3, heartbeat: 8 };
@@ -66,7 +66,7 @@ const details: Readonly<Record<string, (fields: string) => string>> = {
   'basic.nack': tagWith('multiple', 'requeue'),
 };
 
-export const amqp: Protocol = (bytes) => (bytes.startsWith(protocolHeader) ? decoder : undefined);
+export const amqp: WireProtocol = (bytes) => (bytes.startsWith(protocolHeader) ? decoder : undefined);
 
 const decoder: Decoder = {
   lengthOf(bytes) {

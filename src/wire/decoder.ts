@@ -38,7 +38,7 @@ interface Tunneled {
 }
 
 /** Returns a decoder if a connection of this protocol begins with these bytes. */
-export type Protocol = (firstBytes: string) => Decoder | undefined;
+export type WireProtocol = (firstBytes: string) => Decoder | undefined;
 
 /** The number of bytes of one message or value that are shown at most. */
 export const maxBytes = 4_096;

@@ -1,5 +1,5 @@
 /** The requests of Kafka, and the error codes in some responses: https://kafka.apache.org/protocol */
-import { integerAt, type Protocol, textOrSize, varintAt } from './decoder.ts';
+import { integerAt, textOrSize, varintAt, type WireProtocol } from './decoder.ts';
 
 /** The request names, indexed by API key. */
 const requests = `Produce Fetch ListOffsets Metadata LeaderAndIsr StopReplica UpdateMetadata ControlledShutdown
@@ -38,7 +38,7 @@ interface Request {
 }
 
 /** The first request must have a client id, which clients send by default. Any few small numbers look like a header. */
-export const kafka: Protocol = (firstBytes) => {
+export const kafka: WireProtocol = (firstBytes) => {
   const idLength = integerAt(firstBytes, 12, 2);
   const clientId = firstBytes.slice(14, 14 + idLength);
   const hasClientId = clientId.length === idLength && /^[ -~]+$/.test(clientId);

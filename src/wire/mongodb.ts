@@ -1,5 +1,5 @@
 /** The wire protocol of MongoDB: https://www.mongodb.com/docs/manual/reference/mongodb-wire-protocol */
-import { type Decoder, type Protocol, textOrSize } from './decoder.ts';
+import { type Decoder, textOrSize, type WireProtocol } from './decoder.ts';
 
 const headerBytes = 16;
 /** MongoDB's `maxMessageSizeBytes`. */
@@ -8,7 +8,7 @@ const opcodes = { reply: 1, query: 2004, compressed: 2012, message: 2013 };
 const documentSequence = '\x01';
 
 /** The first message is a request, so it answers no other. */
-export const mongodb: Protocol = (bytes) =>
+export const mongodb: WireProtocol = (bytes) =>
   int32At(bytes, 8) === 0 && int32At(bytes, 12) > opcodes.reply && decoder.lengthOf(bytes, true) ? decoder : undefined;
 
 const decoder: Decoder = {

@@ -1,5 +1,5 @@
 /** The control packets of MQTT 3.1.1 and 5: https://docs.oasis-open.org/mqtt/mqtt/v5.0/mqtt-v5.0.html, section 2. */
-import { integerAt, type Protocol, textOrSize, varintAt } from './decoder.ts';
+import { integerAt, textOrSize, varintAt, type WireProtocol } from './decoder.ts';
 
 /** By packet type. */
 const names =
@@ -10,7 +10,7 @@ const names =
 const firstFailure = 0x80;
 const noMatchingSubscribers = 0x10;
 
-export const mqtt: Protocol = (firstBytes) => {
+export const mqtt: WireProtocol = (firstBytes) => {
   const connect = firstBytes.slice(varintAt(firstBytes, 1).end);
   const name = stringAt(connect, 0);
   const version = connect.charCodeAt(2 + name.length);

@@ -1,10 +1,10 @@
 /** The client and cluster protocols of NATS: https://docs.nats.io/reference/reference-protocols */
-import { type Decoder, type Protocol, textOrSize } from './decoder.ts';
+import { type Decoder, textOrSize, type WireProtocol } from './decoder.ts';
 
 /** A control line. It ends with the size of the payload, if it has one. */
 const controlLine = /^(?:(H?PUB|[HRL]?MSG) ([^\r\n]* (\d+))|[-+A-Z][^\r\n]*)\r\n/;
 
-export const nats: Protocol = (bytes) => (/^(INFO|CONNECT) ?\{/.test(bytes) ? decoder : undefined);
+export const nats: WireProtocol = (bytes) => (/^(INFO|CONNECT) ?\{/.test(bytes) ? decoder : undefined);
 
 const decoder: Decoder = {
   lengthOf(bytes) {

@@ -1,5 +1,5 @@
 /** The messages of Postgres: https://www.postgresql.org/docs/current/protocol-message-formats.html */
-import { type Decoded, integerAt, type Protocol, textOrSize } from './decoder.ts';
+import { type Decoded, integerAt, textOrSize, type WireProtocol } from './decoder.ts';
 
 const maxMessageBytes = 1 << 30;
 const maxStartupBytes = 10_000;
@@ -47,7 +47,7 @@ const ofServer: Messages = {
   Z: (body) => (body === 'E' ? 'ReadyForQuery (in a failed transaction)' : 'ReadyForQuery'),
 };
 
-export const postgres: Protocol = (firstBytes) => {
+export const postgres: WireProtocol = (firstBytes) => {
   if (!startupMessages.has(integerAt(firstBytes, 4, 4)) || integerAt(firstBytes, 0, 4) > maxStartupBytes)
     return undefined;
   /** The server answers a request for encryption with a single byte. */

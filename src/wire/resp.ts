@@ -1,5 +1,5 @@
 /** The Redis serialization protocol, versions 2 and 3: https://redis.io/docs/latest/develop/reference/protocol-spec */
-import { type Decoder, latin1Of, maxBytes, type Protocol, textOrSize, toLine } from './decoder.ts';
+import { type Decoder, latin1Of, maxBytes, textOrSize, toLine, type WireProtocol } from './decoder.ts';
 
 /**
  * Each bulk string is truncated to this length, because long Lua scripts and their hashes would hide the arguments
@@ -12,7 +12,7 @@ const firstLine = /^(?:([+\-:,(#_])([^\r\n]*)|([$=!*~>%|])(-1|\d+))\r\n/;
 const ping = /^\*\d\r\n\$4\r\nping\r\n/i;
 const pong = /^(\+PONG|\*2\r\n\$4\r\npong)\r\n/;
 
-export const resp: Protocol = (bytes) => (/^\*\d+\r\n\$\d+\r\n[A-Za-z]/.test(bytes) ? decoder : undefined);
+export const resp: WireProtocol = (bytes) => (/^\*\d+\r\n\$\d+\r\n[A-Za-z]/.test(bytes) ? decoder : undefined);
 
 const decoder: Decoder = {
   lengthOf: (bytes) => readValue(bytes, 0)?.length,

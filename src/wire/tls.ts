@@ -1,5 +1,5 @@
 /** Recognizes the records of TLS by their header (RFC 8446, section 5.1). tutti has no keys to read them. */
-import { type Decoder, integerAt, type Protocol } from './decoder.ts';
+import { type Decoder, integerAt, type WireProtocol } from './decoder.ts';
 
 const headerBytes = 5;
 const contentTypes = [20, 21, 22, 23];
@@ -15,7 +15,7 @@ export function tlsRecordLength(bytes: Uint8Array): number | undefined {
 }
 
 /** A ClientHello, which may also follow a plain greeting, as in Postgres and NATS. */
-export const tls: Protocol = (bytes) =>
+export const tls: WireProtocol = (bytes) =>
   bytes.startsWith('\x16\x03') && bytes.startsWith('\x01\0', 5) && bytes[9] === '\x03' ? decoder : undefined;
 
 const decoder: Decoder = {

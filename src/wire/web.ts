@@ -5,10 +5,10 @@ import {
   type Decoder,
   integerAt,
   latin1Of,
-  type Protocol,
   plain,
   startOf,
   textOrSize,
+  type WireProtocol,
 } from './decoder.ts';
 import { type Head, headOf } from './http-head.ts';
 import { frameAt, isCompressed, opcodes, payloadOf } from './websocket-frames.ts';
@@ -20,7 +20,7 @@ const routineHeader =
   /^(host|connection|keep-alive|upgrade(-insecure-requests)?|origin|referer|user-agent|te|pragma|cache-control|transfer-encoding|(accept|content|sec)\b[\w-]*|cookie|[\w-]*(authorization|api-key))$/i;
 
 /** A body is the rest of its write, because the length in the head does not hold for a decompressed body. */
-export const http: Protocol = (firstBytes) => {
+export const http: WireProtocol = (firstBytes) => {
   if (!startLine.test(firstBytes)) return undefined;
   let isSocketIo = false;
   /** By `isClient`: whether the latest body has chunks. */

@@ -1,13 +1,13 @@
 import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import type { AnyPacket, Codec } from '../../src/contract/index.ts';
-import { Client } from '../../src/protocols/chat-server/client.ts';
+import { ChatServerClient } from '../../src/protocols/chat-server/client.ts';
 import { chatServer } from '../../src/protocols/chat-server/index.ts';
 import { logFile } from '../../src/protocols/chat-server/log.ts';
-import type { Change, Packet as ChatServerPacket } from '../../src/protocols/chat-server/packets.ts';
+import type { ChatChange, ChatPacket } from '../../src/protocols/chat-server/packets.ts';
 import { Server } from '../../src/protocols/chat-server/server.ts';
 import { newsfeed } from '../../src/protocols/newsfeed/index.ts';
-import type { Packet as NewsfeedPacket } from '../../src/protocols/newsfeed/packets.ts';
+import type { FeedPacket } from '../../src/protocols/newsfeed/packets.ts';
 import { FakeHost } from '../unit/protocols/fake-host.ts';
 
 const text = fc.string({ unit: 'grapheme' });
@@ -16,17 +16,17 @@ const number = fc.maxSafeNat();
 const one = <Kind extends string>(kind: Kind) => fc.constant(kind);
 const run = { from: number, head: number, items: fc.array(bytes, { maxLength: 5 }) };
 
-const newsfeedPackets: fc.Arbitrary<NewsfeedPacket> = fc.oneof(
+const newsfeedPackets: fc.Arbitrary<FeedPacket> = fc.oneof(
   fc.record({ kind: fc.constantFrom('post', 'gossip', 'show'), room: text, bytes }),
   fc.record({ kind: one('follow'), room: text, on: fc.boolean() }),
 );
 const cursors = fc.array(fc.record({ room: text, since: number, cursor: number }), { maxLength: 5 });
 const room = text.filter((name) => !name.includes(' '));
-const change: fc.Arbitrary<Change> = fc.oneof(
+const change: fc.Arbitrary<ChatChange> = fc.oneof(
   fc.record({ kind: one('message'), room, bytes }),
   fc.record({ kind: fc.constantFrom('join', 'leave'), room, request: text }),
 );
-const chatServerPackets: fc.Arbitrary<ChatServerPacket> = fc.oneof(
+const chatServerPackets: fc.Arbitrary<ChatPacket> = fc.oneof(
   fc.record({ kind: one('changes'), id: text, changes: fc.array(change, { maxLength: 5 }) }),
   fc.record({ kind: one('fetch'), id: text, room: text, from: number, limit: number }),
   fc.record({ kind: one('heartbeat'), cursors }),
@@ -93,7 +93,7 @@ describeCodec('chat-server', codecOf(chatServer), chatServerPackets);
 
 describe('any packets in any order', () => {
   const small = fc.nat(6);
-  const likely: fc.Arbitrary<ChatServerPacket> = fc.oneof(
+  const likely: fc.Arbitrary<ChatPacket> = fc.oneof(
     chatServerPackets,
     fc.record({ kind: one('fetch'), id: fc.constantFrom('a', 'b'), room: one('general'), from: small, limit: small }),
     fc.record({ kind: one('messages'), room: one('general'), since: small, ...run, from: small, head: small }),
@@ -103,7 +103,7 @@ describe('any packets in any order', () => {
   it('do not make a chat server throw', async () => {
     await fc.assert(
       fc.property(packets, (heard) => {
-        const host = new FakeHost<ChatServerPacket>(1, new Map([[logFile, new Uint8Array(0)]]));
+        const host = new FakeHost<ChatPacket>(1, new Map([[logFile, new Uint8Array(0)]]));
         const server = new Server(host, { rooms: new Map([['general', [2, 3]]]), acknowledgeAfter: 'sync' });
         host.runDisk();
         for (const [from, packet] of heard) {
@@ -118,7 +118,7 @@ describe('any packets in any order', () => {
   it('do not make its client throw', async () => {
     await fc.assert(
       fc.property(packets, (heard) => {
-        const client = new Client(new FakeHost<ChatServerPacket>(2), 1);
+        const client = new ChatServerClient(new FakeHost<ChatPacket>(2), 1);
         client.perform({ kind: 'read', read: 1, room: 'general', from: 1, limit: 9 });
         for (const [from, packet] of heard) client.receive(from, packet);
       }),

@@ -1,6 +1,6 @@
 import * as fc from 'fast-check';
 import { expect, it } from 'vitest';
-import { MessageRecord, Room } from '../../src/checker/messages/records.ts';
+import { MessageRecord, RoomRecord } from '../../src/checker/messages/records.ts';
 import { runs } from './runs.ts';
 
 const messageCount = 12;
@@ -11,7 +11,7 @@ const step = fc.tuple(fc.oneof(fc.constant(1), fc.nat(messageCount)), fc.constan
 it('Deliveries answers like a Map', async () => {
   await fc.assert(
     fc.property(fc.array(step, { maxLength: 30 }), fc.nat(messageCount), (steps, orderedCount) => {
-      const room = new Room('general', true);
+      const room = new RoomRecord('general', true);
       const messages = Array.from({ length: messageCount }, (_, index) => new MessageRecord(`m${index}`, room));
       for (const message of messages.slice(0, orderedCount)) room.addToOrder(message);
       const deliveries = room.newDeliveries();

@@ -5,7 +5,7 @@
  */
 import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
-import type { Entry, EntryBody } from '../../src/protocols/raft-chat/state/entry.ts';
+import type { EntryBody, LogEntry } from '../../src/protocols/raft-chat/state/entry.ts';
 import { segmentNumber } from '../../src/protocols/raft-chat/storage/files.ts';
 import type { Log } from '../../src/protocols/raft-chat/storage/log.ts';
 import { answers, anyDisk, WatchedDisk } from '../unit/protocols/raft-chat/disk-with-reader.ts';
@@ -23,9 +23,9 @@ const body: fc.Arbitrary<EntryBody> = fc.oneof(
 );
 
 /** All of a log up to `upTo`, as much of it as may be from the disk. */
-function entriesOf(world: WatchedDisk, log: Log, upTo = log.last): readonly Entry[] {
+function entriesOf(world: WatchedDisk, log: Log, upTo = log.last): readonly LogEntry[] {
   log.evictFromMemoryThrough(upTo);
-  let found: readonly Entry[] | undefined;
+  let found: readonly LogEntry[] | undefined;
   const indexes = Array.from({ length: upTo }, (_, nth) => nth + 1);
   log.read(indexes, (entries) => {
     found = entries;
@@ -49,7 +49,7 @@ describe('a replica’s disk', () => {
       const world = new WatchedDisk(disk);
       let { hardState, log } = world.recovered();
       let voted = hardState.current;
-      let entries: readonly Entry[] = [];
+      let entries: readonly LogEntry[] = [];
       const propose = (body: EntryBody) => {
         log.propose(hardState.term, body);
         entries = [...entries.slice(0, log.last - 1), ...log.slice(log.last - 1, log.last)];

@@ -5,17 +5,17 @@
  */
 import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
-import type { Entry } from '../../src/protocols/raft-chat/state/entry.ts';
+import type { LogEntry } from '../../src/protocols/raft-chat/state/entry.ts';
 import { correctRules } from '../../src/protocols/raft-chat/state/rules.ts';
 import { initialState, readState, type State, writeState } from '../../src/protocols/raft-chat/state/state.ts';
 import { SnapshotTaker } from '../../src/protocols/raft-chat/storage/snapshots.ts';
-import type { Packet } from '../../src/protocols/raft-chat/wire/packets.ts';
+import type { RaftChatPacket } from '../../src/protocols/raft-chat/wire/packets.ts';
 import { FakeHost } from '../unit/protocols/fake-host.ts';
 import { answers, anyDisk, WatchedDisk } from '../unit/protocols/raft-chat/disk-with-reader.ts';
 import { said } from '../unit/protocols/raft-chat/entries.ts';
 import { runs } from './runs.ts';
 
-const { observe } = new FakeHost<Packet>(1);
+const { observe } = new FakeHost<RaftChatPacket>(1);
 const members = new Map([['general', [7]]]);
 
 /** A replica without others: entries are committed as the test says. */
@@ -23,7 +23,7 @@ class Lonely {
   readonly #world: WatchedDisk;
   readonly #stateOptions;
   /** All that its log should be. */
-  entries: readonly Entry[] = [];
+  entries: readonly LogEntry[] = [];
   committed = 0;
   taken = 0;
   #recovered;
@@ -87,7 +87,7 @@ class Lonely {
 
     const behind = Array.from({ length: log.last - log.base.index }, (_, nth) => log.base.index + 1 + nth);
     const wanted = [...new Set([...this.#state.keptMessageIndexes(), ...behind])].sort((a, b) => a - b);
-    let read: readonly Entry[] | undefined;
+    let read: readonly LogEntry[] | undefined;
     log.read(wanted, (entries) => {
       read = entries;
     });

@@ -14,7 +14,7 @@ import {
 import { type EntryBody, makeEntry } from '../../src/protocols/raft-chat/state/entry.ts';
 import { correctRules } from '../../src/protocols/raft-chat/state/rules.ts';
 import { initialState, readState, type State, writeState } from '../../src/protocols/raft-chat/state/state.ts';
-import type { Packet } from '../../src/protocols/raft-chat/wire/packets.ts';
+import type { RaftChatPacket } from '../../src/protocols/raft-chat/wire/packets.ts';
 import { hashText } from '../../src/simulator/random/index.ts';
 import { FakeHost } from '../unit/protocols/fake-host.ts';
 import { FakeDiskContext } from '../unit/simulator/fake-disk-context.ts';
@@ -45,7 +45,7 @@ const body: fc.Arbitrary<EntryBody> = fc.oneof(
 
 it('a state goes on from its image as if nothing had happened', async () => {
   const options = { rules: correctRules, retention: 2, sessionExpiryRequests: 3 };
-  const host = new FakeHost<Packet>(1);
+  const host = new FakeHost<RaftChatPacket>(1);
   const apply = (state: State, bodies: readonly EntryBody[]) =>
     bodies.map((each) => state.apply(makeEntry(state.applied + 1, 1, each), host.observe));
   const bodies = fc.array(body, { maxLength: 30 });

@@ -3,12 +3,17 @@ import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { frameOverheadBytes, messageOf, writeFrame } from '../../src/contract/bytes/index.ts';
 import { makeMessage } from '../../src/contract/index.ts';
-import { Client } from '../../src/protocols/raft-chat/client/client.ts';
+import { RaftChatClient } from '../../src/protocols/raft-chat/client/client.ts';
 import { Gateway } from '../../src/protocols/raft-chat/gateway/gateway.ts';
-import { type Effect, type EntryBody, makeEntry, type Request } from '../../src/protocols/raft-chat/state/entry.ts';
+import {
+  type ClientRequest,
+  type Effect,
+  type EntryBody,
+  makeEntry,
+} from '../../src/protocols/raft-chat/state/entry.ts';
 import { correctRules } from '../../src/protocols/raft-chat/state/rules.ts';
 import { codec } from '../../src/protocols/raft-chat/wire/codec.ts';
-import type { ClientMembership, Packet, PacketOf } from '../../src/protocols/raft-chat/wire/packets.ts';
+import type { ClientMembership, PacketOf, RaftChatPacket } from '../../src/protocols/raft-chat/wire/packets.ts';
 import { FakeHost } from '../unit/protocols/fake-host.ts';
 import { said } from '../unit/protocols/raft-chat/entries.ts';
 import { knobs } from '../unit/protocols/raft-chat/settings.ts';
@@ -18,7 +23,7 @@ const node = fc.nat(0xffff_ffff);
 const room = fc.string({ unit: 'grapheme' });
 const bytes = fc.uint8Array({ maxLength: 40 }).map((array) => new Uint8Array(array));
 const items = fc.array(bytes, { maxLength: 5 });
-const request: fc.Arbitrary<Request> = fc.oneof(
+const request: fc.Arbitrary<ClientRequest> = fc.oneof(
   fc.record({ kind: fc.constant('message' as const), room, bytes }),
   fc.record({ kind: fc.constantFrom('join' as const, 'leave' as const), room, request: fc.string() }),
 );
@@ -78,7 +83,7 @@ const seat: fc.Arbitrary<ClientMembership> = fc.record({
   member: fc.option(member, { nil: undefined }),
 });
 
-const plainPacket: fc.Arbitrary<Packet> = fc.oneof(
+const plainPacket: fc.Arbitrary<RaftChatPacket> = fc.oneof(
   fc.record({
     ...kindOf('requestVote'),
     group: number,
@@ -267,14 +272,14 @@ describe('packets', () => {
 
 describe('any packets in any order', () => {
   /** What comes from a gateway's own shards is not in doubt. */
-  const isOfClients = ({ kind }: Packet) =>
+  const isOfClients = ({ kind }: RaftChatPacket) =>
     ['hello', 'disconnect', 'ack', 'openSession', 'submit', 'read', 'sessionStatus'].includes(kind);
 
   it('do not make a client throw', async () => {
     const law = fc.property(fc.array(packet, { maxLength: 40 }), (heard) => {
-      const host = new FakeHost<Packet>(9);
+      const host = new FakeHost<RaftChatPacket>(9);
       const options = { rules: correctRules, settings: knobs(), gateways: [8], rooms: ['general'], isDurable: false };
-      const client = new Client(host, options);
+      const client = new RaftChatClient(host, options);
       const hello = host.sent.find(({ packet }) => packet.kind === 'hello')?.packet as PacketOf<'hello'>;
       const { nonce, connectionNumber } = hello;
       client.receive(8, { kind: 'helloResponse', nonce, connectionNumber, gatewayId: 1, connectionEpoch: 1 });
@@ -293,7 +298,7 @@ describe('any packets in any order', () => {
   it('of clients do not make a gateway throw', async () => {
     const law = fc.property(fc.array(fc.tuple(fc.nat(3), packet.filter(isOfClients)), { maxLength: 40 }), (heard) => {
       const shards = [{ shard: 1, replicas: [1, 2, 3] }];
-      const gateway = new Gateway(new FakeHost<Packet>(8), {
+      const gateway = new Gateway(new FakeHost<RaftChatPacket>(8), {
         rules: correctRules,
         settings: knobs(),
         shards,

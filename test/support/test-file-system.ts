@@ -1,6 +1,6 @@
 /** The file system of a machine on a disk with sectors of four bytes, without a guest. */
 import { fileURLToPath } from 'node:url';
-import { type Failure, isFailure } from '../../src/programs/machine/failure.ts';
+import { type FailedCall, isFailure } from '../../src/programs/machine/failure.ts';
 import { type Answer, type FileCalls, isPending, openFlags } from '../../src/programs/machine/files/calls.ts';
 import { FileSystem } from '../../src/programs/machine/files/file-system.ts';
 import type { Share } from '../../src/programs/machine/files/mount.ts';
@@ -43,10 +43,10 @@ export class TestFileSystem {
   }
 
   /** Undefined if the disk stalls. */
-  wait<Value>(answer: Answer<Value>): Value | Failure | undefined {
+  wait<Value>(answer: Answer<Value>): Value | FailedCall | undefined {
     if (!isPending(answer)) return answer;
     this.context.run(this.context.nowUs + longestCallUs);
-    return this.#answers.get(answer.pending) as Value | Failure | undefined;
+    return this.#answers.get(answer.pending) as Value | FailedCall | undefined;
   }
 
   /** Throws the name of an error. */

@@ -1,9 +1,9 @@
 /** Network stacks without processes, on a network whose every packet the test controls. */
-import { type Failure, isFailure } from '../../src/programs/machine/failure.ts';
+import { type FailedCall, isFailure } from '../../src/programs/machine/failure.ts';
 import type { SocketEvent, SocketId } from '../../src/programs/machine/network/calls.ts';
-import { codec, Hosts, NetworkStack, type Packet } from '../../src/programs/machine/network/index.ts';
+import { codec, Hosts, type MachinePacket, NetworkStack } from '../../src/programs/machine/network/index.ts';
 
-export function succeeded<Value>(result: Value | Failure): Value {
+export function succeeded<Value>(result: Value | FailedCall): Value {
   if (isFailure(result)) throw new Error(result.errno);
   return result;
 }
@@ -12,9 +12,9 @@ export function succeeded<Value>(result: Value | Failure): Value {
 export class TestNetwork {
   nowUs = 0;
   readonly warnings = new Set<string>();
-  readonly sent: Packet[] = [];
+  readonly sent: MachinePacket[] = [];
   /** The delay of each copy of a packet. */
-  fate: (packet: Packet) => readonly number[] = () => [1_000];
+  fate: (packet: MachinePacket) => readonly number[] = () => [1_000];
   /** Without words, decisions have their defaults. */
   nextWord: (() => number) | undefined;
   onEvent: (node: number, event: SocketEvent) => void = () => undefined;
@@ -66,7 +66,7 @@ export class TestNetwork {
     throw new Error('the network is still busy after 100,000 events');
   }
 
-  #send(from: number, to: number, packet: Packet): void {
+  #send(from: number, to: number, packet: MachinePacket): void {
     this.sent.push(packet);
     const copy = codec.decode(codec.encode(packet))!;
     for (const delayUs of this.fate(packet)) this.after(delayUs, () => this.#stacks.get(to)?.receive(from, copy));

@@ -7,17 +7,17 @@ import { getOrCreate } from '../../base/maps.ts';
 import { messageIdOf } from '../../contract/bytes/index.ts';
 import type { History, Message, NodeId, Operation, Property, RoomId } from '../../contract/index.ts';
 import type { Leaders } from '../leaders.ts';
-import type { RunFacts } from '../run-facts.ts';
+import type { CheckerFacts } from '../run-facts.ts';
 import { Quorums } from './connectivity.ts';
 import { QuorumDurability, Voters } from './durability.ts';
 import { ClusterHealth } from './health.ts';
 import { RoomLog } from './room-log.ts';
 
-export class Cluster implements History, Property {
+export class ObservedCluster implements History, Property {
   /** The time at which the protocol last reported progress in any room, by calling `PropertyContext.progressed`. */
   progressedUs = 0;
   hasReplicaCrashed = false;
-  readonly facts: RunFacts;
+  readonly facts: CheckerFacts;
   readonly leaders: Leaders;
   readonly health: ClusterHealth;
   readonly durability: QuorumDurability;
@@ -30,7 +30,7 @@ export class Cluster implements History, Property {
   readonly #isUp: Uint8Array;
   readonly #retired = new Set<NodeId>();
 
-  constructor(facts: RunFacts, leaders: Leaders) {
+  constructor(facts: CheckerFacts, leaders: Leaders) {
     const { nodes, rooms, observes, hasConsecutivePositions } = facts;
     this.facts = facts;
     this.leaders = leaders;

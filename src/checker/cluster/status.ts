@@ -5,7 +5,7 @@
  * disagree about the voters.
  */
 import type { DiskReader, LogSlot, NodeId, NodeInfo, RoomId } from '../../contract/index.ts';
-import type { Cluster } from './cluster.ts';
+import type { ObservedCluster } from './cluster.ts';
 import { serversOf } from './connectivity.ts';
 import { isAfter } from './durability.ts';
 
@@ -25,9 +25,9 @@ export type StallReason = { readonly sinceUs: number } & (
 
 export class ClusterStatus {
   readonly #servers: readonly NodeInfo[];
-  readonly #cluster: Cluster;
+  readonly #cluster: ObservedCluster;
 
-  constructor(cluster: Cluster) {
+  constructor(cluster: ObservedCluster) {
     this.#servers = serversOf(cluster.facts.nodes);
     this.#cluster = cluster;
   }

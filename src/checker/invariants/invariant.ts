@@ -4,10 +4,10 @@
  * guarantee explicitly relaxes the rule.
  */
 import type { NodeId, ObservationName, Property, ViolationDetails } from '../../contract/index.ts';
-import type { Cluster } from '../cluster/cluster.ts';
+import type { ObservedCluster } from '../cluster/cluster.ts';
 import type { Check } from '../messages/checks.ts';
 import type { MessageChecker } from '../messages/message-checker.ts';
-import type { RunFacts } from '../run-facts.ts';
+import type { CheckerFacts } from '../run-facts.ts';
 
 export interface InvariantCheck extends Check {
   /**
@@ -24,8 +24,8 @@ export interface Invariant<Name extends string = string, Context = InvariantCont
   create(context: Context): Property;
 }
 
-export interface InvariantContext<Name extends string> extends RunFacts, InvariantReporter<Name> {
-  readonly cluster: Cluster;
+export interface InvariantContext<Name extends string> extends CheckerFacts, InvariantReporter<Name> {
+  readonly cluster: ObservedCluster;
   readonly messages: Pick<MessageChecker, 'rooms' | 'messages'>;
 }
 

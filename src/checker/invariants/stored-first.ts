@@ -5,7 +5,7 @@
  */
 import { getOrCreate } from '../../base/maps.ts';
 import type { Message, MessageId, NodeId, Operation, Outcome, Property, RoomId } from '../../contract/index.ts';
-import type { RunFacts } from '../run-facts.ts';
+import type { CheckerFacts } from '../run-facts.ts';
 import { StableCopies } from '../stable-copies.ts';
 import type { InvariantReporter } from './invariant.ts';
 
@@ -35,8 +35,8 @@ interface Effect {
 export class StoredFirst implements Property {
   /** A large room has millions of deliveries, so only a run with peers listens to them. */
   readonly delivered?: NonNullable<Property['delivered']>;
-  readonly #nodes: RunFacts['nodes'];
-  readonly #nowUs: RunFacts['nowUs'];
+  readonly #nodes: CheckerFacts['nodes'];
+  readonly #nowUs: CheckerFacts['nowUs'];
   readonly #reporter: InvariantReporter<Check>;
   readonly #copies: StableCopies;
   readonly #withoutEffect = new Set<MessageId>();
@@ -50,7 +50,7 @@ export class StoredFirst implements Property {
   #uncheckedCount = 0;
 
   constructor(
-    { nodes, rooms, nowUs, retention, guarantees: { history } }: RunFacts,
+    { nodes, rooms, nowUs, retention, guarantees: { history } }: CheckerFacts,
     reporter: InvariantReporter<Check>,
   ) {
     this.#nodes = nodes;

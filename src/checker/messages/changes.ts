@@ -5,11 +5,11 @@
  */
 import type { NodeId } from '../../contract/index.ts';
 import { type Facts, mayBeRetried } from './exemptions.ts';
-import { type Change, type MessageRecord, nameOfMessage, never } from './records.ts';
+import { type ChangeRecord, type MessageRecord, nameOfMessage, never } from './records.ts';
 
-export type Version = MessageRecord | Change;
+export type Version = MessageRecord | ChangeRecord;
 
-export function isChange(version: Version): version is Change {
+export function isChange(version: Version): version is ChangeRecord {
   return 'target' in version;
 }
 
@@ -23,7 +23,7 @@ export function placeOf(version: Version): number {
 }
 
 /** Returns the message's deletion request, unless there is none or it was rejected. */
-export function deletionOf({ changes }: MessageRecord): Change | undefined {
+export function deletionOf({ changes }: MessageRecord): ChangeRecord | undefined {
   return changes.find(({ kind, outcome }) => kind === 'delete' && outcome !== 'rejected');
 }
 
@@ -51,7 +51,7 @@ export function versionBeginningWith(content: string | undefined, message: Messa
 }
 
 /** Whether the edit or deletion has certainly taken effect before the event `seq`, so that the system must keep it. */
-export function isSettled(change: Change, { guarantees, faults }: Facts, seq = never): boolean {
+export function isSettled(change: ChangeRecord, { guarantees, faults }: Facts, seq = never): boolean {
   const { target, sentSeq, acknowledgedSeq } = change;
   // If the send of a message timed out, the message may be stored only after its edit has arrived and had no effect.
   const followsAcknowledgement = target.acknowledgedSeq < acknowledgedSeq && !target.wasUnknown;

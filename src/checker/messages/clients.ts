@@ -3,7 +3,7 @@
  * restarts (Cachin, Guerraoui and Rodrigues, section 2.2). Nothing is checked here.
  */
 import type { NodeId } from '../../contract/index.ts';
-import { type MessageRecord, never, type Receiver, type Room } from './records.ts';
+import { type MessageRecord, never, type Receiver, type RoomRecord } from './records.ts';
 
 export class Clients {
   readonly peers = new Set<NodeId>();
@@ -13,7 +13,10 @@ export class Clients {
   /** For each client, the event number of its latest crash. */
   readonly crashSeqs = new Map<NodeId, number>();
   /** Receivers and stopped clients are only added, so the sum of their counts is a version. */
-  readonly #correctReceivers = new Map<Room, { readonly version: number; readonly receivers: readonly Receiver[] }>();
+  readonly #correctReceivers = new Map<
+    RoomRecord,
+    { readonly version: number; readonly receivers: readonly Receiver[] }
+  >();
 
   isPeer(node: NodeId | undefined): boolean {
     return node !== undefined && this.peers.has(node);
@@ -42,7 +45,7 @@ export class Clients {
   }
 
   /** Each missing delivery asks for these. Without the cache, that is two thirds of a log with 670 stopped clients. */
-  #correctReceiversIn(room: Room): readonly Receiver[] {
+  #correctReceiversIn(room: RoomRecord): readonly Receiver[] {
     const version = room.receivers.length + this.stopped.size;
     const cached = this.#correctReceivers.get(room);
     if (cached?.version === version) return cached.receivers;

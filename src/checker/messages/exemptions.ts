@@ -8,7 +8,7 @@ import { assert } from '../../base/assert.ts';
 import { allowsMissedMessages } from '../../contract/index.ts';
 import type { Clients } from './clients.ts';
 import type { FailedSends } from './failed-sends.ts';
-import type { Fault, FaultLog, Path } from './fault-log.ts';
+import type { DeliveryPath, Fault, FaultLog } from './fault-log.ts';
 import { type Interval, type MessageCheckerOptions, type MessageRecord, never, type Receiver } from './records.ts';
 
 /**
@@ -17,10 +17,10 @@ import { type Interval, type MessageCheckerOptions, type MessageRecord, never, t
  * - `unfinished`: a missing message is a violation only if the ordering guarantee forbids it to arrive now.
  * - `pending`: like `finished`, but the check may stop once it has found a violation.
  */
-export type Stage = 'finished' | 'unfinished' | 'pending';
+export type Strictness = 'finished' | 'unfinished' | 'pending';
 
 /** A message that none of its `receivers` got. */
-export interface Miss extends Path {
+export interface Miss extends DeliveryPath {
   /** A later message that the receiver got, although it never got the missing one. */
   readonly laterMessage: MessageRecord | undefined;
   /**
@@ -33,7 +33,7 @@ export interface Miss extends Path {
    * The receiver reports the message list that it displays, and the message may be older than the list's oldest entry.
    */
   readonly isBeforeList?: boolean;
-  readonly stage: Stage;
+  readonly stage: Strictness;
 }
 
 export interface Facts extends MessageCheckerOptions {
@@ -321,7 +321,7 @@ export function exemptionByFault(reason: ExemptionReason, fault: Fault, message:
 }
 
 /** Whether nothing shows that the system ever had the message: it was not acknowledged, delivered, applied or read. */
-export function isUnacknowledged({ message }: Pick<Path, 'message'>): boolean {
+export function isUnacknowledged({ message }: Pick<DeliveryPath, 'message'>): boolean {
   const isStored = message.appliedSeq !== never || message.wasRead;
   return message.committedSeq === never && !isStored;
 }
@@ -365,7 +365,7 @@ export function mayBeRetried(message: MessageRecord, { faults, listsAllFaults }:
 /**
  * Whether the sender has reported the message's outcome as unknown, and nothing shows that the system has the message.
  */
-export function isGivenUp({ message }: Pick<Path, 'message'>): boolean {
+export function isGivenUp({ message }: Pick<DeliveryPath, 'message'>): boolean {
   return isUnacknowledged({ message }) && message.wasUnknown;
 }
 
@@ -396,7 +396,7 @@ function overlaps({ startSeq, endSeq }: Interval, fromSeq: number, untilSeq: num
   return endSeq > fromSeq && startSeq < untilSeq;
 }
 
-function deadlineOf({ message }: Pick<Path, 'message'>, { faults, latencyLimitUs }: Facts): number {
+function deadlineOf({ message }: Pick<DeliveryPath, 'message'>, { faults, latencyLimitUs }: Facts): number {
   return faults.holds.deadlineUs(message.committedUs ?? message.sentUs ?? never, latencyLimitUs);
 }
 

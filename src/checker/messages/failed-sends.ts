@@ -8,7 +8,7 @@
 import { getOrCreate } from '../../base/maps.ts';
 import type { NodeId } from '../../contract/index.ts';
 import type { HistoryPosition } from './events.ts';
-import type { Holds } from './holds.ts';
+import type { HoldPeriods } from './holds.ts';
 import { type Interval, type MessageCheckerOptions, type MessageRecord, never } from './records.ts';
 
 /** The client libraries have the same limit. */
@@ -21,12 +21,12 @@ interface ExcusedFailure {
 
 export class FailedSends {
   readonly #options: Pick<MessageCheckerOptions, 'wasAtCapacitySince'>;
-  readonly #holds: Holds;
+  readonly #holds: HoldPeriods;
   readonly #excused = new Map<NodeId | undefined, Map<MessageRecord, ExcusedFailure>>();
   /** For each sender, its latest message that the service may refuse. */
   readonly #lastRefusable = new Map<NodeId | undefined, MessageRecord>();
 
-  constructor(options: Pick<MessageCheckerOptions, 'wasAtCapacitySince'>, holds: Holds) {
+  constructor(options: Pick<MessageCheckerOptions, 'wasAtCapacitySince'>, holds: HoldPeriods) {
     this.#options = options;
     this.#holds = holds;
   }

@@ -14,7 +14,7 @@ import type { MessageId, NodeId } from '../../contract/index.ts';
 import { ClockSteps } from './clock-steps.ts';
 import { Contacts } from './contacts.ts';
 import type { EventOf, FaultPlace, HistoryPosition } from './events.ts';
-import { Holds } from './holds.ts';
+import { HoldPeriods } from './holds.ts';
 import type { MessageStore } from './message-store.ts';
 import { type Interval, type MessageCheckerOptions, type MessageRecord, never, type Receiver } from './records.ts';
 
@@ -33,7 +33,7 @@ export interface Fault extends Interval, FaultPlace {
 }
 
 /** A message on its way to one receiver, or to any consumer of a queue. */
-export interface Path {
+export interface DeliveryPath {
   readonly message: MessageRecord;
   readonly receivers: readonly Receiver[];
 }
@@ -64,7 +64,7 @@ export class FaultLog {
   finalCrashSeq = never;
   readonly contacts: Contacts;
   /** Holds are no faults, and no other field counts them. */
-  readonly holds = new Holds();
+  readonly holds = new HoldPeriods();
   /** Invariant: this list and those below are sorted by the start of each fault. */
   readonly crashes: Fault[] = [];
   /** The faults of servers, and of the links between them. */
@@ -272,7 +272,7 @@ export class FaultLog {
    * Finds a server clock step that made the message look older than the retention period by the event `until`, although
    * it was really younger. If that event has no timestamp, the message's age at the clock step is used.
    */
-  findEarlyExpiry(path: Path, until: Pick<HistoryPosition, 'seq' | 'atUs'>): Fault | undefined {
+  findEarlyExpiry(path: DeliveryPath, until: Pick<HistoryPosition, 'seq' | 'atUs'>): Fault | undefined {
     const { history } = this.#options.guarantees;
     const { sentUs } = path.message;
     if (typeof history !== 'object' || sentUs === undefined) return undefined;
@@ -284,7 +284,7 @@ export class FaultLog {
   }
 
   /** Returns all faults that hit a node or link on the message's route, regardless of when they happened. */
-  on(path: Path): readonly Fault[] {
+  on(path: DeliveryPath): readonly Fault[] {
     const clients = this.#clientsOn(path);
     const found: Fault[] = [];
     for (const faults of this.#listsOf(clients)) {
@@ -297,7 +297,7 @@ export class FaultLog {
    * Among the faults that can have affected the message and pass the filter, returns the one closest in time to the
    * send. Injected faults take priority over programs that exited by themselves.
    */
-  find(path: Path, filter: (fault: Fault) => boolean): Fault | undefined {
+  find(path: DeliveryPath, filter: (fault: Fault) => boolean): Fault | undefined {
     const injected = this.#findNearest(path, (fault) => !fault.isSpontaneous && filter(fault));
     if (injected !== undefined) return injected;
     return this.#findNearest(path, (fault) => fault.isSpontaneous && filter(fault));
@@ -314,7 +314,7 @@ export class FaultLog {
    * A clock stays wrong after its fault, so it may let any later lease expire. The error of a handler explains only the
    * repeat of its own job, which `findHandlerError` finds.
    */
-  findCauseOfRepeat(path: Path): Fault | undefined {
+  findCauseOfRepeat(path: DeliveryPath): Fault | undefined {
     const earliestEndUs = (path.message.sentUs ?? 0) - this.#options.recoveryLimitUs;
     const isRecent = (fault: Fault) => (fault.endUs ?? never) >= earliestEndUs && !this.hasRecovered(path, fault);
     const faults = this.on(path).filter((fault) => !this.#handlerErrors.has(fault));
@@ -332,7 +332,7 @@ export class FaultLog {
    * Messages may take different routes through the servers, so a server fault still counts for at least the latency
    * limit after it ends.
    */
-  hasRecovered({ message, receivers }: Path, fault: Fault): boolean {
+  hasRecovered({ message, receivers }: DeliveryPath, fault: Fault): boolean {
     const { scope, peers, endSeq, endUs = never } = fault;
     const { sender, sentSeq, sentUs = 0 } = message;
     const isOfClientAlone = scope === 'client' && peers === undefined;
@@ -364,7 +364,7 @@ export class FaultLog {
    * extend that time, and so do deliveries of messages queued ahead of this one. Finding those deliveries is expensive,
    * so they are looked for only if the faults alone do not explain the delay.
    */
-  isOverdue(path: Path, fromUs: number | undefined, untilUs: number | undefined): boolean {
+  isOverdue(path: DeliveryPath, fromUs: number | undefined, untilUs: number | undefined): boolean {
     return (
       this.isRecoveryDue(path, fromUs, untilUs) &&
       this.isRecoveryDue(path, fromUs, untilUs, this.#backlogProgress(path))
@@ -380,7 +380,7 @@ export class FaultLog {
    * 3. A crash at 140 s comes too late. It does not move the deadline.
    */
   isRecoveryDue(
-    path: Path,
+    path: DeliveryPath,
     fromUs: number | undefined,
     untilUs: number | undefined,
     progress: readonly Span[] = [],
@@ -405,7 +405,7 @@ export class FaultLog {
    * Returns the times at which the backlog ahead of this message moved: its receivers got an earlier message in any
    * room, or an earlier message in its sender's outbox got an outcome.
    */
-  #backlogProgress({ message, receivers }: Path): readonly Span[] {
+  #backlogProgress({ message, receivers }: DeliveryPath): readonly Span[] {
     const timesUs: (number | undefined)[] = [];
     const inAllRooms = receivers.flatMap(({ node }) =>
       this.#store.roomsOf(node).flatMap((room) => room.receiverOf(node) ?? []),
@@ -422,7 +422,7 @@ export class FaultLog {
     return timesUs.flatMap((atUs) => (atUs === undefined ? [] : { startUs: atUs, endUs: atUs }));
   }
 
-  #findNearest(path: Path, filter: (fault: Fault) => boolean): Fault | undefined {
+  #findNearest(path: DeliveryPath, filter: (fault: Fault) => boolean): Fault | undefined {
     const { sentSeq, sentUs, declaredLostSeq } = path.message;
     const clients = this.#clientsOn(path);
     const earliestEndUs = (sentUs ?? 0) - this.#options.recoveryLimitUs;
@@ -445,7 +445,7 @@ export class FaultLog {
   }
 
   /** Includes all peer-to-peer nodes, because any of them may have to relay, order or acknowledge the message. */
-  #clientsOn(path: Path): readonly NodeId[] {
+  #clientsOn(path: DeliveryPath): readonly NodeId[] {
     return [...clientsOf(path).filter((node) => !this.#peers.has(node)), ...this.#peers];
   }
 
@@ -482,7 +482,7 @@ export class FaultLog {
   }
 }
 
-function clientsOf({ message, receivers }: Path): readonly NodeId[] {
+function clientsOf({ message, receivers }: DeliveryPath): readonly NodeId[] {
   const nodes = receivers.map(({ node }) => node);
   if (message.sender === undefined || nodes.includes(message.sender)) return nodes;
   return [message.sender, ...nodes];

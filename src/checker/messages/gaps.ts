@@ -8,7 +8,7 @@ import {
   type MessageRecord,
   never,
   type Receiver,
-  type Room,
+  type RoomRecord,
   unranked,
 } from './records.ts';
 import type { UndeliveredMessages } from './undelivered.ts';
@@ -34,14 +34,14 @@ export interface Missing {
 
 /** Finds the missing messages of a room's receivers. It caches results, so it is only valid until the next event. */
 export class GapFinder {
-  readonly #room: Room;
+  readonly #room: RoomRecord;
   readonly #options: MessageCheckerOptions;
   /** A cache: clients that joined before the first message and have the same deliveries also miss the same messages. */
   readonly #byRange = new Map<string, Missing>();
   readonly #undelivered: UndeliveredMessages | undefined;
 
   /** With `undelivered`, the cost does not grow with the history, but `outsideCount` no longer checks the search. */
-  constructor(room: Room, options: MessageCheckerOptions, undelivered?: UndeliveredMessages) {
+  constructor(room: RoomRecord, options: MessageCheckerOptions, undelivered?: UndeliveredMessages) {
     this.#room = room;
     this.#options = options;
     this.#undelivered = undelivered;
@@ -187,7 +187,7 @@ function skippedMessages(
  * they were sent before it joined.
  */
 function followingMessages(
-  room: Room,
+  room: RoomRecord,
   { deliveries, state, unacknowledgedJoinUs }: Receiver,
   delivered: readonly MessageRecord[],
 ): ReadonlySet<MessageRecord> {

@@ -10,7 +10,7 @@ import type { ListCheck } from './lists.ts';
 import type { LossCheck } from './losses.ts';
 import type { MessageStore } from './message-store.ts';
 import type { PersistenceEvidence } from './persistence.ts';
-import { type MessageRecord, never, type Receiver, type Room } from './records.ts';
+import { type MessageRecord, never, type Receiver, type RoomRecord } from './records.ts';
 import { differenceOfStates } from './states.ts';
 import type { VersionCheck } from './versions.ts';
 
@@ -61,7 +61,7 @@ export class HistoryQueries {
    * Whether some room with messages has two clients that have not crashed permanently, so that agreement is testable.
    */
   get hasTwoCorrectReceivers(): boolean {
-    const countIn = ({ clients }: Room) => clients.filter((node) => !this.#facts.clients.isStopped(node)).length;
+    const countIn = ({ clients }: RoomRecord) => clients.filter((node) => !this.#facts.clients.isStopped(node)).length;
     return [...this.#store.rooms.values()].some((room) => room.messages.length > 0 && countIn(room) > 1);
   }
 

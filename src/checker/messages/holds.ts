@@ -5,7 +5,7 @@
 import type { HistoryPosition } from './events.ts';
 import { type Interval, never } from './records.ts';
 
-export class Holds {
+export class HoldPeriods {
   /** Invariant: sorted, and without overlaps, because holds that overlap share one period. */
   readonly #periods: Interval[] = [];
   #activeCount = 0;

@@ -8,13 +8,13 @@ import type { AnomalyReporter } from './anomaly-reporter.ts';
 import { versionBeginningWith, versionWith } from './changes.ts';
 import type { MessageCopy, Receipt } from './events.ts';
 import type { MessageStore } from './message-store.ts';
-import type { Change, MessageCheckerOptions, MessageRecord, Room } from './records.ts';
+import type { ChangeRecord, MessageCheckerOptions, MessageRecord, RoomRecord } from './records.ts';
 import type { VisibleList } from './visible-list.ts';
 
 export class IntegrityCheck {
   /** Direct references to the maps of the store, because each delivery reads both. */
   readonly #messages: ReadonlyMap<MessageId, MessageRecord>;
-  readonly #changes: ReadonlyMap<MessageId, Change>;
+  readonly #changes: ReadonlyMap<MessageId, ChangeRecord>;
   readonly #options: MessageCheckerOptions;
   readonly #store: MessageStore;
   readonly #reporter: AnomalyReporter;
@@ -102,7 +102,7 @@ export class IntegrityCheck {
    * Returns how many tombstones a room may show. Rejected deletions count too, because clients may apply them
    * optimistically. Under at-least-once, each deletion may also hit a duplicate of its message.
    */
-  #maxPlaceholdersIn({ changed }: Room): number {
+  #maxPlaceholdersIn({ changed }: RoomRecord): number {
     const copies = this.#options.guarantees.delivery === 'at-least-once' ? 2 : 1;
     return copies * changed.filter(({ changes }) => changes.some(({ kind }) => kind === 'delete')).length;
   }

@@ -7,11 +7,11 @@
 import { defined } from '../../base/assert.ts';
 import type { Anomalies } from './anomalies.ts';
 import { type ExemptionReason, exemptionByFault, exemptionOf, type Facts } from './exemptions.ts';
-import type { Path } from './fault-log.ts';
+import type { DeliveryPath } from './fault-log.ts';
 import { type MessageRecord, nameOfMessage, never, type Receiver } from './records.ts';
 
 /** A receiver has waited for a message until `atUs`. `seq` is undefined for the end of the history. */
-export interface Wait {
+export interface DeliveryWait {
   readonly message: MessageRecord;
   readonly receiver: Receiver;
   readonly seq: number | undefined;
@@ -35,7 +35,7 @@ export class LatencyCheck {
     this.shortestLimitUs = facts.checksLatency ? facts.latencyLimitUs : facts.recoveryLimitUs;
   }
 
-  check(wait: Wait, anomalies: Anomalies): boolean {
+  check(wait: DeliveryWait, anomalies: Anomalies): boolean {
     const { reachableSinceUs, isOutsideModel, nameOfNode } = this.#facts;
     const { message, receiver, seq, atUs } = wait;
     const checksLatency = this.#facts.checksLatency && !message.isProbe;
@@ -90,7 +90,7 @@ export class LatencyCheck {
   }
 
   /** In a work queue, the route includes all consumers, because another consumer may have held the message. */
-  #pathOf({ message, receiver }: Wait): Path {
+  #pathOf({ message, receiver }: DeliveryWait): DeliveryPath {
     return { message, receivers: this.#facts.guarantees.to === 'one' ? message.room.receivers : [receiver] };
   }
 
@@ -98,7 +98,7 @@ export class LatencyCheck {
    * Checks the time from the send to the delivery against the latency limit. A fault that began before the message was
    * due exempts the delay, unless the system then took longer than the recovery limit.
    */
-  #excessSinceSent(wait: Wait): Excess | ExemptionReason {
+  #excessSinceSent(wait: DeliveryWait): Excess | ExemptionReason {
     const { latencyLimitUs, listsAllFaults, faults } = this.#facts;
     const { message, atUs } = wait;
     const path = this.#pathOf(wait);
@@ -121,7 +121,7 @@ export class LatencyCheck {
    * Checks the wait against the recovery limit. A message that the system is allowed to lose has no deadline. If the
    * sender timed out, the deadline only starts once the message is acknowledged or delivered.
    */
-  #excessSinceRecovery(wait: Wait): Excess | undefined {
+  #excessSinceRecovery(wait: DeliveryWait): Excess | undefined {
     const { message, receiver, atUs } = wait;
     const isAcknowledgedAtOnce = message.outcome === 'acknowledged' && !message.wasUnknown;
     const dueUs = isAcknowledgedAtOnce ? message.sentUs : message.committedUs;
@@ -135,12 +135,12 @@ export class LatencyCheck {
     return { us: atUs - dueUs, although: this.#afterRecovery };
   }
 
-  #isOverdue(wait: Wait, fromUs: number, untilUs: number): boolean {
+  #isOverdue(wait: DeliveryWait, fromUs: number, untilUs: number): boolean {
     return !this.#isCatchingUp(wait, untilUs) && this.#facts.faults.isOverdue(this.#pathOf(wait), fromUs, untilUs);
   }
 
   /** Whether the receiver recently got another message of the same backlog, whose latency has already been checked. */
-  #isCatchingUp({ message, receiver: { last, deliveries } }: Wait, untilUs: number): boolean {
+  #isCatchingUp({ message, receiver: { last, deliveries } }: DeliveryWait, untilUs: number): boolean {
     const { faults, recoveryLimitUs, timeOf } = this.#facts;
     if (last === undefined || !faults.isBacklog(last, message)) return false;
     const lastUs = timeOf(defined(deliveries.get(last), 'the last delivery')) ?? 0;
@@ -154,7 +154,7 @@ export class LatencyCheck {
    * Both rules would hide the queue at a capacity, which moves all the time, and may lie before the acknowledgement. So
    * if queues explain the wait, it begins with the send, and no other delivery restarts it.
    */
-  #excessSinceDue(wait: Wait): Excess | ExemptionReason | undefined {
+  #excessSinceDue(wait: DeliveryWait): Excess | ExemptionReason | undefined {
     const { message, receiver, atUs } = wait;
     const { node, state } = receiver;
     const reachableSinceUs = defined(this.#facts.reachableSinceUs, 'the record of connections');
@@ -175,7 +175,7 @@ export class LatencyCheck {
    * Short queues in several tiers add up, so a wait without a fault needs no overloaded node. After a fault, only an
    * overloaded node shows that the delay is more than the recovery.
    */
-  #isExplainedByQueues(wait: Wait): boolean {
+  #isExplainedByQueues(wait: DeliveryWait): boolean {
     const { countsQueueing, lastOverloadUs, faults } = this.#facts;
     const { sentUs = never, sentSeq } = wait.message;
     if ((lastOverloadUs?.() ?? -1) >= sentUs) return true;

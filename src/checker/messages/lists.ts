@@ -13,9 +13,9 @@ import type { EventOf, HistoryPosition } from './events.ts';
 import { type Facts, isUnacknowledged } from './exemptions.ts';
 import type { OrderCheck } from './order.ts';
 import { descendantsOf } from './order-graph.ts';
-import { type MessageRecord, nameOfMessage, never, type Receiver, type Room } from './records.ts';
+import { type MessageRecord, nameOfMessage, never, type Receiver, type RoomRecord } from './records.ts';
 import { exemptionOfDuplicate, ruleAgainstDuplicates } from './repeats.ts';
-import { type Entry, settledOf, VisibleList } from './visible-list.ts';
+import { settledOf, type VisibleEntry, VisibleList } from './visible-list.ts';
 
 type MessagePredicate = (message: MessageRecord) => boolean;
 
@@ -33,7 +33,7 @@ export class ListCheck {
   readonly #facts: Facts;
   readonly #anomalies: Anomalies;
   readonly #order: OrderCheck;
-  readonly #lists = new Map<Room, Map<NodeId, VisibleList>>();
+  readonly #lists = new Map<RoomRecord, Map<NodeId, VisibleList>>();
   /** Whether each message has exactly one position, which is the same in all clients' lists. */
   readonly #hasFixedPlaces: boolean;
 
@@ -45,15 +45,15 @@ export class ListCheck {
   }
 
   /** Returns the client's displayed message list, or undefined if the client has never reported one. */
-  find(room: Room, node: NodeId): VisibleList | undefined {
+  find(room: RoomRecord, node: NodeId): VisibleList | undefined {
     return this.#lists.get(room)?.get(node);
   }
 
-  hasAny(room: Room): boolean {
+  hasAny(room: RoomRecord): boolean {
     return this.#lists.has(room);
   }
 
-  allOf(room: Room): Iterable<readonly [NodeId, VisibleList]> {
+  allOf(room: RoomRecord): Iterable<readonly [NodeId, VisibleList]> {
     return this.#lists.get(room) ?? [];
   }
 
@@ -69,7 +69,7 @@ export class ListCheck {
    * Applies and checks an update of a client's displayed message list. Returns the messages that this update may have
    * scrolled out at the top, so that the list no longer has to show them.
    */
-  change(room: Room, event: EventOf<'listed'>, added: readonly Entry[]): readonly MessageRecord[] {
+  change(room: RoomRecord, event: EventOf<'listed'>, added: readonly VisibleEntry[]): readonly MessageRecord[] {
     const list = this.#listOf(room, event.node);
     const wasFromStart = list.isFromStart;
     this.#checkHoles(room, list, event);
@@ -104,7 +104,7 @@ export class ListCheck {
    * Describes which messages the receiver's displayed list must contain. Returns undefined if the receiver reports
    * single deliveries instead of a list.
    */
-  accountOf(room: Room, receiver: Receiver): ListAccount | undefined {
+  accountOf(room: RoomRecord, receiver: Receiver): ListAccount | undefined {
     if (!receiver.showsList) return undefined;
     const list = this.#listOf(room, receiver.node);
     const isScrolledPast: MessagePredicate = (message) => this.mayBeScrolledPast(message, receiver);
@@ -139,7 +139,7 @@ export class ListCheck {
    * 2. The list of c3 begins with m2. m1 may be older, so c3 may lack it.
    * 3. The list of c1 has m2 above m1, which proves that m1 is newer. Now c3 must show m1.
    */
-  rangeOf(room: Room, entries: readonly MessageRecord[]): MessagePredicate {
+  rangeOf(room: RoomRecord, entries: readonly MessageRecord[]): MessagePredicate {
     const { order, delivery } = this.#facts.guarantees;
     const placedSeq = entries.reduce((seq, entry) => Math.min(seq, this.#placedSeq(entry)), never);
     const oldestBySender = new Map<MessageRecord, number>();
@@ -168,7 +168,7 @@ export class ListCheck {
     return { check: 'undelivered', message, room: message.room.name, seq, describe };
   }
 
-  #listOf(room: Room, node: NodeId): VisibleList {
+  #listOf(room: RoomRecord, node: NodeId): VisibleList {
     const lists = getOrCreate(this.#lists, room, () => new Map<NodeId, VisibleList>());
     return getOrCreate(lists, node, () => new VisibleList());
   }
@@ -204,7 +204,11 @@ export class ListCheck {
    * Reports messages that have been missing from the middle of the list for longer than the recovery limit. A later
    * reload may bring them back, but the system must recover from each fault in time.
    */
-  #checkHoles(room: Room, list: VisibleList, { node, seq, atUs }: HistoryPosition & { readonly node: NodeId }): void {
+  #checkHoles(
+    room: RoomRecord,
+    list: VisibleList,
+    { node, seq, atUs }: HistoryPosition & { readonly node: NodeId },
+  ): void {
     const { faults, listsAllFaults } = this.#facts;
     const receiver = room.receiverOf(node);
     if (receiver?.state !== 'member' || !listsAllFaults) return;
@@ -238,7 +242,7 @@ export class ListCheck {
       list.hasTwice(message) && list.indexOf(message) < index;
     const isOrdered = (message: MessageRecord, index: number) =>
       !isDuplicate(message, index) && !mayBeLateDuplicate(message);
-    let { last, newest, logicalTime = 0 }: Partial<Entry> = entries[start - 1] ?? {};
+    let { last, newest, logicalTime = 0 }: Partial<VisibleEntry> = entries[start - 1] ?? {};
     for (let index = start; index < entries.length; index++) {
       const entry = itemAt(entries, index);
       const message = settledOf(entry);
@@ -269,7 +273,7 @@ export class ListCheck {
    */
   #lateDuplicatesOf(list: VisibleList): MessagePredicate {
     if (this.#facts.guarantees.delivery !== 'at-least-once' || list.isFromStart) return () => false;
-    const placedSeqOf = (entry: Entry) => {
+    const placedSeqOf = (entry: VisibleEntry) => {
       const message = settledOf(entry);
       return message === undefined ? never : this.#placedSeq(message);
     };
@@ -298,7 +302,11 @@ function mayPrecedeDeleted(message: MessageRecord): boolean {
 }
 
 /** Yields the entries above `index` that may causally depend on the message. A correctly ordered list has none. */
-function* possibleEffects(entries: readonly Entry[], index: number, message: MessageRecord): Iterable<MessageRecord> {
+function* possibleEffects(
+  entries: readonly VisibleEntry[],
+  index: number,
+  message: MessageRecord,
+): Iterable<MessageRecord> {
   for (let above = index - 1; mayHaveEffectBy(message, entries[above]?.logicalTime ?? 0); above--) {
     const { last } = itemAt(entries, above);
     if (last !== undefined) yield last;
@@ -307,7 +315,7 @@ function* possibleEffects(entries: readonly Entry[], index: number, message: Mes
 
 /** Finds an entry above `index` that the same sender sent after the message. A list in send order needs no search. */
 function laterOfSameSender(
-  entries: readonly Entry[],
+  entries: readonly VisibleEntry[],
   index: number,
   message: MessageRecord,
 ): MessageRecord | undefined {

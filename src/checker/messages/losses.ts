@@ -21,7 +21,7 @@ import {
   isUnacknowledged,
   leaveOf,
   type Miss,
-  type Stage,
+  type Strictness,
 } from './exemptions.ts';
 import { type Gap, GapFinder, type Missing } from './gaps.ts';
 import { LatencyCheck } from './latency.ts';
@@ -29,7 +29,7 @@ import type { LedgerBuilder } from './ledger.ts';
 import type { ListAccount, ListCheck } from './lists.ts';
 import type { OrderCheck } from './order.ts';
 import { findingsBeforeSample, sampleReceivers } from './receiver-sample.ts';
-import { type MessageRecord, nameOfMessage, never, type Receiver, type Room } from './records.ts';
+import { type MessageRecord, nameOfMessage, never, type Receiver, type RoomRecord } from './records.ts';
 import { findHiddenGap } from './segments.ts';
 import { UndeliveredMessages } from './undelivered.ts';
 import { isExpectedOnlyIfUniform } from './uniformity.ts';
@@ -44,8 +44,8 @@ const maxCountedGaps = 1_000_000;
 const maxPendingReceivers = 100;
 
 /** The parameters and results of one check of the history so far. */
-export interface Accounts {
-  readonly stage: Stage;
+export interface LossAccounts {
+  readonly stage: Strictness;
   /** The time of the latest event. */
   readonly nowUs: number | undefined;
   readonly anomalies: Anomalies;
@@ -67,7 +67,7 @@ export class LossCheck {
   /** The receivers that were waiting for a message when it was declared lost. */
   readonly #declaredLost = new Map<MessageRecord, ReadonlySet<Receiver>>();
   /** For each room, the index of the receiver that last had a pending message. The next search starts there. */
-  readonly #lastPending = new Map<Room, number>();
+  readonly #lastPending = new Map<RoomRecord, number>();
   readonly #undelivered = new UndeliveredMessages();
 
   constructor(facts: Facts, lists: ListCheck, order: OrderCheck) {
@@ -92,7 +92,7 @@ export class LossCheck {
     this.#declaredLost.set(message, new Set(receivers.filter((each) => isQueue || this.isAwaited(message, each))));
   }
 
-  check(room: Room, accounts: Accounts): void {
+  check(room: RoomRecord, accounts: LossAccounts): void {
     const { guarantees, listsAllFaults } = this.#facts;
     const { stage, anomalies } = accounts;
     // A run polls all its rooms many times per second, and most of them lack nothing. A list may still drop a message.
@@ -110,7 +110,7 @@ export class LossCheck {
   }
 
   /** Returns the first message after the receiver's latest delivery that the receiver must still get. */
-  nextExpected({ order }: Room, receiver: Receiver): MessageRecord | undefined {
+  nextExpected({ order }: RoomRecord, receiver: Receiver): MessageRecord | undefined {
     if (this.#facts.guarantees.to === 'one') return undefined;
     for (let index = receiver.deliveries.cursor + 1; index < order.length; index++) {
       const message = itemAt(order, index);
@@ -132,7 +132,7 @@ export class LossCheck {
    * Whether to look for missed messages by comparing the deliveries of different members (`findHiddenGap`). That is
    * only valid if the guarantees do not allow a member to miss any message.
    */
-  #mayHideGap(room: Room): boolean {
+  #mayHideGap(room: RoomRecord): boolean {
     const { guarantees, faults, clients } = this.#facts;
     // If replicas report their log, each member's missing messages are already known exactly.
     if (room.applied.length > 0) return false;
@@ -145,7 +145,7 @@ export class LossCheck {
     return guarantees.to === 'members' && guarantees.persisted;
   }
 
-  #checkReceivers(room: Room, accounts: Accounts): void {
+  #checkReceivers(room: RoomRecord, accounts: LossAccounts): void {
     const { stage, anomalies, ledger } = accounts;
     const finder = new GapFinder(room, this.#facts);
     let sample: ReadonlySet<Receiver> | undefined;
@@ -173,7 +173,11 @@ export class LossCheck {
    * Reports messages that have disappeared from the client's displayed list, and returns their number. An unfinished
    * history is skipped, because a reload may still bring them back.
    */
-  #checkVanished({ node }: Receiver, list: ListAccount | undefined, { stage, anomalies, ledger }: Accounts): number {
+  #checkVanished(
+    { node }: Receiver,
+    list: ListAccount | undefined,
+    { stage, anomalies, ledger }: LossAccounts,
+  ): number {
     if (list === undefined || stage === 'unfinished') return 0;
     const vanished = list.vanished.filter((message) => isAccounted(message, stage));
     for (const message of vanished) anomalies.add(this.#lists.anomalyOfVanished(message, node));
@@ -201,7 +205,7 @@ export class LossCheck {
    * count as not expected or, if `doubt` is set, as undecided.
    */
   #addOutside(
-    { messages }: Room,
+    { messages }: RoomRecord,
     { node, deliveries }: Receiver,
     { gaps, outsideCount }: Missing,
     doubt: ExemptionReason | undefined,
@@ -216,7 +220,7 @@ export class LossCheck {
   }
 
   /** A run calls this many times per second, so it must not visit all 100,000 members of a large room each time. */
-  #findPending(room: Room, accounts: Accounts): void {
+  #findPending(room: RoomRecord, accounts: LossAccounts): void {
     const { receivers } = room;
     const finder = new GapFinder(room, this.#facts, this.#undelivered);
     const lastPending = this.#lastPending.get(room) ?? 0;
@@ -237,7 +241,7 @@ export class LossCheck {
     }
   }
 
-  #missOf(receiver: Receiver, [message, laterMessage]: Gap, stage: Stage, list?: ListAccount): Miss {
+  #missOf(receiver: Receiver, [message, laterMessage]: Gap, stage: Strictness, list?: ListAccount): Miss {
     const isSkipped = laterMessage !== undefined && this.#doesSkipProveLoss(receiver);
     const skippedSeq = isSkipped ? receiver.deliveries.get(laterMessage) : undefined;
     assert(!receiver.deliveries.has(message), 'a gap is no delivery');
@@ -264,7 +268,7 @@ export class LossCheck {
    * message of a crashed sender may be lost, but then no node may deliver that sender's next message. This needs a
    * common clock, to know which messages were sent after the node joined.
    */
-  #checkGapsOfPeers({ receivers, messages }: Room, anomalies: Anomalies): void {
+  #checkGapsOfPeers({ receivers, messages }: RoomRecord, anomalies: Anomalies): void {
     const { guarantees, clients, happensBefore } = this.#facts;
     if (guarantees.to !== 'members' || allowsMissedMessages(guarantees)) return;
     if (happensBefore !== undefined) return;
@@ -280,7 +284,7 @@ export class LossCheck {
   }
 
   /** Returns the messages whose loss may be a violation, or undefined if that is true of all messages. */
-  #mayBeExpected(room: Room, { subscriptions }: Receiver): ReadonlySet<MessageRecord> | undefined {
+  #mayBeExpected(room: RoomRecord, { subscriptions }: Receiver): ReadonlySet<MessageRecord> | undefined {
     const { guarantees, listsAllFaults } = this.#facts;
     const needsSubscription = allowsMissedMessages(guarantees) || guarantees.to === 'subscribed';
     if (needsSubscription && subscriptions.length > 0) {
@@ -293,7 +297,7 @@ export class LossCheck {
   /**
    * In a work queue, each message must reach one consumer. A room without members is treated as a queue without any.
    */
-  #checkQueue(room: Room, accounts: Accounts): void {
+  #checkQueue(room: RoomRecord, accounts: LossAccounts): void {
     const { stage, ledger } = accounts;
     const members = room.receivers.filter(({ joinedSeq }) => joinedSeq !== never);
     const working = members.filter(({ state }) => state === 'member');
@@ -311,7 +315,7 @@ export class LossCheck {
   }
 
   /** Classifies a missing delivery and counts it in the ledger. Returns whether it is a violation. */
-  #checkMissing(gap: Miss, accounts: Accounts): boolean {
+  #checkMissing(gap: Miss, accounts: LossAccounts): boolean {
     const { stage, anomalies, ledger } = accounts;
     if (!isAccounted(gap.message, stage)) return false;
     const miss = this.#endedByDeclaredLoss(gap);
@@ -370,7 +374,7 @@ export class LossCheck {
    * 2. c2 waits for an hour.
    * 3. c2 leaves, a server crashes, or the log ends. m1 is no longer expected, but it was late.
    */
-  #reportLongWait(miss: Miss, exemption: Exemption, { nowUs, anomalies }: Accounts): boolean {
+  #reportLongWait(miss: Miss, exemption: Exemption, { nowUs, anomalies }: LossAccounts): boolean {
     const { reachableSinceUs, checksLatency, timeOf } = this.#facts;
     // If clients report their connections, a message's delivery deadline was already checked during the run.
     if (reachableSinceUs !== undefined || isUnacknowledged(miss)) return false;
@@ -385,7 +389,7 @@ export class LossCheck {
     return atUs !== undefined && this.#latency.check({ message, receiver, seq, atUs }, anomalies);
   }
 
-  #addExemption(miss: Miss, exemption: Exemption, { anomalies, ledger, onExempted }: Accounts): void {
+  #addExemption(miss: Miss, exemption: Exemption, { anomalies, ledger, onExempted }: LossAccounts): void {
     const { message, receivers } = miss;
     onExempted?.(miss, exemption);
     anomalies.exempt(this.#isLost(message) ? 'lost' : 'not-delivered', message, exemption.reason);
@@ -433,7 +437,7 @@ export class LossCheck {
    * Checks that each sender learns the outcome of its messages. A delivery can replace the acknowledgement if a fault
    * hit the message's route, or if the sender never reports acknowledgements.
    */
-  #checkOutcomes(room: Room, stage: Stage, anomalies: Anomalies): void {
+  #checkOutcomes(room: RoomRecord, stage: Strictness, anomalies: Anomalies): void {
     const { guarantees, nameOfNode, isOutsideModel, faults } = this.#facts;
     if (allowsMissedMessages(guarantees) || room.unanswered.size === 0) return;
     const byProcess = new Map<MessageRecord, MessageRecord[]>();
@@ -515,7 +519,7 @@ function describeCopy({ firstReplica }: MessageRecord, server: NodeId | undefine
 }
 
 /** Whether this stage of the check considers the message. The search for pending messages skips those declared lost. */
-function isAccounted({ declaredLostSeq }: MessageRecord, stage: Stage): boolean {
+function isAccounted({ declaredLostSeq }: MessageRecord, stage: Strictness): boolean {
   return stage !== 'pending' || declaredLostSeq === never;
 }
 

@@ -6,7 +6,7 @@ import {
   type MessageRecord,
   never,
   type Receiver,
-  type Room,
+  type RoomRecord,
   Sequence,
 } from './records.ts';
 
@@ -16,7 +16,7 @@ export type MemberEvent = EventOf<
 
 /** `changedUs` is the time at which the client last asked to join or leave any room. */
 export function changeMembership(
-  room: Room,
+  room: RoomRecord,
   event: MemberEvent,
   options: MessageCheckerOptions,
   changedUs: number | undefined,
@@ -50,7 +50,11 @@ export function changeMembership(
   else leave(current, type, event);
 }
 
-export function restartClient(room: Room, event: EventOf<'restarted'>, { guarantees }: MessageCheckerOptions): void {
+export function restartClient(
+  room: RoomRecord,
+  event: EventOf<'restarted'>,
+  { guarantees }: MessageCheckerOptions,
+): void {
   room.lastSent.delete(event.node);
   for (let receiver = room.receiverOf(event.node); receiver !== undefined; receiver = receiver.previous) {
     receiver.hasDeliveredSinceBoot = false;

@@ -30,7 +30,7 @@ import { IntegrityCheck } from './integrity.ts';
 import { LatencyCheck } from './latency.ts';
 import { isClean, LedgerBuilder } from './ledger.ts';
 import { ListCheck } from './lists.ts';
-import { type Accounts, LossCheck } from './losses.ts';
+import { type LossAccounts, LossCheck } from './losses.ts';
 import { changeMembership, type MemberEvent, receiverOf, restartClient } from './memberships.ts';
 import { MessageStore } from './message-store.ts';
 import { OrderCheck } from './order.ts';
@@ -39,12 +39,19 @@ import { checkPendingEntries } from './pending-entries.ts';
 import { PersistenceEvidence } from './persistence.ts';
 import { ReadCheck } from './read-check.ts';
 import type { ReadGaps } from './reads.ts';
-import { commit, type MessageCheckerOptions, type MessageRecord, never, type Receiver, type Room } from './records.ts';
+import {
+  commit,
+  type MessageCheckerOptions,
+  type MessageRecord,
+  never,
+  type Receiver,
+  type RoomRecord,
+} from './records.ts';
 import { RemovalCheck } from './removals.ts';
 import { checkStates, differenceOfStates } from './states.ts';
 import { withdrawCommits } from './uniformity.ts';
 import { VersionCheck } from './versions.ts';
-import type { Entry, VisibleList } from './visible-list.ts';
+import type { VisibleEntry, VisibleList } from './visible-list.ts';
 
 export class MessageChecker {
   /** The number of deliveries, including duplicates but not probe messages. */
@@ -131,7 +138,7 @@ export class MessageChecker {
   }
 
   /** The rooms, in the order in which events first mentioned them. */
-  get rooms(): ReadonlyMap<RoomId, Readonly<Room>> {
+  get rooms(): ReadonlyMap<RoomId, Readonly<RoomRecord>> {
     return this.#store.rooms;
   }
 
@@ -259,7 +266,7 @@ export class MessageChecker {
   findings(
     isFinished: boolean,
     otherFindings: readonly ViolationDetails[] = [],
-    onExempted?: Accounts['onExempted'],
+    onExempted?: LossAccounts['onExempted'],
   ): MessageFindings {
     const anomalies = new Anomalies(this.#anomalies);
     const ledger = this.#account(isFinished ? 'finished' : 'unfinished', anomalies, onExempted).close(this.#pairCount);
@@ -294,7 +301,7 @@ export class MessageChecker {
     return this.#reads.gapsOf(read);
   }
 
-  #account(stage: Accounts['stage'], anomalies: Anomalies, onExempted?: Accounts['onExempted']): LedgerBuilder {
+  #account(stage: LossAccounts['stage'], anomalies: Anomalies, onExempted?: LossAccounts['onExempted']): LedgerBuilder {
     const ledger = new LedgerBuilder(this.#options, this.#reads.ledger);
     const accounts = { stage, nowUs: this.#nowUs, anomalies, ledger, onExempted };
     for (const room of this.#store.rooms.values()) {
@@ -509,9 +516,9 @@ export class MessageChecker {
     if (room.changed.length > 0) this.#checkChanges(room, list, event);
   }
 
-  #checkChanges(room: Room, list: VisibleList, event: EventOf<'listed'>): void {
+  #checkChanges(room: RoomRecord, list: VisibleList, event: EventOf<'listed'>): void {
     const receiver = room.receiverOf(event.node);
-    const isGrowing = ({ id, isPending }: Entry) => isPending && this.#integrity.mayGrowIntoId(id, room.name);
+    const isGrowing = ({ id, isPending }: VisibleEntry) => isPending && this.#integrity.mayGrowIntoId(id, room.name);
     const ids = list.entries.filter((entry) => !isGrowing(entry)).map(({ id }) => id);
     this.#integrity.checkPlaceholders(ids, event);
     for (const change of this.#versions.listed(room, list, event).filter(isChange)) {

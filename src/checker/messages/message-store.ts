@@ -9,14 +9,14 @@ import type { MessageId, NodeId, RoomId } from '../../contract/index.ts';
 import { setCauses, takeCauses } from './causality.ts';
 import type { Clients } from './clients.ts';
 import type { Causes, EventOf } from './events.ts';
-import { Change, type MessageCheckerOptions, MessageRecord, Room } from './records.ts';
+import { ChangeRecord, type MessageCheckerOptions, MessageRecord, RoomRecord } from './records.ts';
 
 export class MessageStore {
   readonly messages = new Map<MessageId, MessageRecord>();
-  readonly changes = new Map<MessageId, Change>();
-  readonly rooms = new Map<RoomId, Room>();
+  readonly changes = new Map<MessageId, ChangeRecord>();
+  readonly rooms = new Map<RoomId, RoomRecord>();
   /** Indexed by node id. */
-  readonly #roomsOfClients: (Room[] | undefined)[] = [];
+  readonly #roomsOfClients: (RoomRecord[] | undefined)[] = [];
   readonly #lastSent = new Map<NodeId, MessageRecord>();
   readonly #options: MessageCheckerOptions;
   readonly #clients: Clients;
@@ -26,17 +26,17 @@ export class MessageStore {
     this.#clients = clients;
   }
 
-  room(name: RoomId): Room {
-    return getOrCreate(this.rooms, name, () => new Room(name, this.#options.isCompressed ?? true));
+  room(name: RoomId): RoomRecord {
+    return getOrCreate(this.rooms, name, () => new RoomRecord(name, this.#options.isCompressed ?? true));
   }
 
   /** The rooms that the client has ever joined, in the order of its first joins. */
-  roomsOf(client: NodeId): readonly Room[] {
+  roomsOf(client: NodeId): readonly RoomRecord[] {
     return this.#roomsOfClients[client] ?? [];
   }
 
   /** Call it once for each client of the room. */
-  addClient(room: Room, client: NodeId): void {
+  addClient(room: RoomRecord, client: NodeId): void {
     const rooms = this.#roomsOfClients[client];
     if (rooms === undefined) this.#roomsOfClients[client] = [room];
     else rooms.push(room);
@@ -84,7 +84,7 @@ export class MessageStore {
 
   addChange(target: MessageRecord, event: EventOf<'edit' | 'delete'>): void {
     const { type, node, change: id, content, seq, atUs } = event;
-    const change = new Change(id, type, target);
+    const change = new ChangeRecord(id, type, target);
     target.changes = [...target.changes, change];
     this.changes.set(id, change);
     change.content = content;

@@ -5,12 +5,12 @@
  */
 import { assert, defined } from '../../base/assert.ts';
 import { itemAt } from '../../base/lists.ts';
-import type { MessageRecord, Room } from './records.ts';
+import type { MessageRecord, RoomRecord } from './records.ts';
 
 /** The distance between the topological ranks of new messages. It leaves room to insert messages between them later. */
 const rankGap = 1024;
 
-export function removeEdges({ messages }: Room): void {
+export function removeEdges({ messages }: RoomRecord): void {
   for (const message of messages) {
     message.predecessors = [];
     message.successors = [];

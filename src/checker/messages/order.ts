@@ -15,7 +15,7 @@ import {
   nameOfMessage,
   never,
   type Receiver,
-  type Room,
+  type RoomRecord,
   type Sequence,
   unranked,
 } from './records.ts';
@@ -117,7 +117,7 @@ export class OrderCheck {
   }
 
   /** Under `uniform: false`, rechecks the order without the deliveries of a client that has crashed permanently. */
-  exempt(stopped: NodeId, rooms: Iterable<Room>): void {
+  exempt(stopped: NodeId, rooms: Iterable<RoomRecord>): void {
     const remaining = this.#placements?.filter(({ node }) => node !== stopped);
     if (remaining === undefined) return;
     for (const room of rooms) {
@@ -312,7 +312,7 @@ function hasInOrder({ deliveries }: Sequence, first: MessageRecord, second: Mess
 
 /**
  * Returns the newest message from the same sender that the client has already received. Returns undefined without
- * building the index by sender if the client's deliveries follow `Room.order`, which shows that no newer one exists.
+ * building the index by sender if the client's deliveries follow `RoomRecord.order`, which shows that no newer one exists.
  */
 function newestOfSameSender(sequence: Sequence, message: MessageRecord): MessageRecord | undefined {
   if (sequence.deliveries.isAhead(message) && !message.isOvertaken) return undefined;

@@ -12,7 +12,7 @@ import { getOrCreate } from '../../base/maps.ts';
 import type { RoomId } from '../../contract/index.ts';
 import type { Facts } from './exemptions.ts';
 import type { Fault } from './fault-log.ts';
-import { type MessageRecord, never, type Receiver, type Room } from './records.ts';
+import { type MessageRecord, never, type Receiver, type RoomRecord } from './records.ts';
 
 export interface Outage {
   /** The receiver's name. Null for a work queue, whose consumers are measured together. */
@@ -40,7 +40,7 @@ export class OutageMeter {
   readonly #facts: Facts;
   readonly #isQueue: boolean;
   /** For each work queue, the time at which any of its consumers last got a message. */
-  readonly #queues = new Map<Room, { lastArrivalUs: number }>();
+  readonly #queues = new Map<RoomRecord, { lastArrivalUs: number }>();
   #longestEnded: Outage | null = null;
 
   constructor(facts: Facts) {
@@ -62,7 +62,7 @@ export class OutageMeter {
   }
 
   /** Includes the outages that have not ended by `nowUs`. Null if none has lasted more than `minOutageUs`. */
-  longest(rooms: Iterable<Room>, nowUs: number): Outage | null {
+  longest(rooms: Iterable<RoomRecord>, nowUs: number): Outage | null {
     let longest = this.#longestEnded;
     if (this.#facts.faults.count === 0) return longest;
     for (const room of rooms) {
@@ -75,7 +75,7 @@ export class OutageMeter {
     return longest;
   }
 
-  #listenerOf(room: Room, receiver: Receiver): { lastArrivalUs: number } {
+  #listenerOf(room: RoomRecord, receiver: Receiver): { lastArrivalUs: number } {
     return this.#isQueue ? getOrCreate(this.#queues, room, beforeFirstArrival) : receiver;
   }
 
@@ -83,7 +83,13 @@ export class OutageMeter {
    * Finds the messages that the receiver missed among those sent since `sinceUs`, up to the index `endIndex`. Returns
    * the interval from the first of their sends to the last, or undefined if it missed none.
    */
-  #missedBefore(room: Room, endIndex: number, receiver: Receiver, sinceUs: number, nowUs: number): Wait | undefined {
+  #missedBefore(
+    room: RoomRecord,
+    endIndex: number,
+    receiver: Receiver,
+    sinceUs: number,
+    nowUs: number,
+  ): Wait | undefined {
     const earliestUs = Math.max(sinceUs, receiver.requestedUs);
     const newestFirst: MessageRecord[] = [];
     for (let index = endIndex - 1; index >= 0; index--) {

@@ -11,11 +11,16 @@
 import type { NodeId } from '../../contract/index.ts';
 import type { Facts } from './exemptions.ts';
 import type { ListCheck } from './lists.ts';
-import type { Accounts } from './losses.ts';
-import { type MessageRecord, nameOfMessage, never, type Receiver, type Room } from './records.ts';
-import type { Entry } from './visible-list.ts';
+import type { LossAccounts } from './losses.ts';
+import { type MessageRecord, nameOfMessage, never, type Receiver, type RoomRecord } from './records.ts';
+import type { VisibleEntry } from './visible-list.ts';
 
-export function checkPendingEntries(room: Room, lists: ListCheck, { stage, anomalies }: Accounts, facts: Facts): void {
+export function checkPendingEntries(
+  room: RoomRecord,
+  lists: ListCheck,
+  { stage, anomalies }: LossAccounts,
+  facts: Facts,
+): void {
   if (stage === 'unfinished') return;
   const { userOf = (node: NodeId) => node, nameOfNode } = facts;
   for (const [node, list] of lists.allOf(room)) {
@@ -43,7 +48,11 @@ export function checkPendingEntries(room: Room, lists: ListCheck, { stage, anoma
 }
 
 /** The messages that the entry may belong to. There can be several if its text ends within an id. */
-function messagesOf({ id, message }: Entry, { messages }: Room, { deliveries }: Receiver): readonly MessageRecord[] {
+function messagesOf(
+  { id, message }: VisibleEntry,
+  { messages }: RoomRecord,
+  { deliveries }: Receiver,
+): readonly MessageRecord[] {
   if (message !== undefined) return [message];
   const matching = messages.filter((each) => each.id.startsWith(id));
   const missing = matching.filter((each) => !deliveries.has(each));

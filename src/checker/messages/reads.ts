@@ -3,7 +3,7 @@ import type { Guarantees } from '../../contract/index.ts';
 import { deletionOf } from './changes.ts';
 import type { EventOf, HistoryFact } from './events.ts';
 import { descendantsOf } from './order-graph.ts';
-import { type Change, type MessageRecord, never, type Room } from './records.ts';
+import { type ChangeRecord, type MessageRecord, never, type RoomRecord } from './records.ts';
 
 export type Read = Extract<HistoryFact, { type: 'read' }>;
 
@@ -19,7 +19,7 @@ export class ReadGaps {
    */
   readonly missing: readonly MessageRecord[];
   /** The deletions that this read confirms: their messages are absent from a range that the read had to cover. */
-  readonly deletions: readonly Change[];
+  readonly deletions: readonly ChangeRecord[];
   /** The missing messages that the read had to return. */
   readonly expected: ReadonlySet<MessageRecord>;
   /**
@@ -41,7 +41,7 @@ export class ReadGaps {
    * `isInList` tests whether a message falls within that range.
    */
   constructor(
-    room: Room,
+    room: RoomRecord,
     read: EventOf<'read'>,
     items: readonly MessageRecord[],
     guarantees: Guarantees,

@@ -3,13 +3,13 @@
  * member from the start, so 100,000 lines can have 100 million missing deliveries, which all have the same cause.
  */
 import { partitionPoint } from '../../base/lists.ts';
-import type { MessageRecord, Receiver, Room } from './records.ts';
+import type { MessageRecord, Receiver, RoomRecord } from './records.ts';
 
 /** Each receiver is checked until a log has so many violated deliveries. They take 0.2 s to check and to describe. */
 export const findingsBeforeSample = 30_000;
 
 /** Chooses among the receivers from `index` on, so that each missing message is checked for a receiver that lacks it. */
-export function sampleReceivers(room: Room, index: number): ReadonlySet<Receiver> {
+export function sampleReceivers(room: RoomRecord, index: number): ReadonlySet<Receiver> {
   const unchecked = [...room.messages];
   for (const receiver of room.receivers.slice(0, index)) removeMissing(unchecked, receiver);
   const rest = room.receivers.slice(index);

@@ -85,7 +85,7 @@ export interface MessageCheckerOptions {
 
 export class MessageRecord {
   readonly id: MessageId;
-  readonly room: Room;
+  readonly room: RoomRecord;
   /** The index in `room.messages`. For an edit or a deletion: the number of messages that the room had at the time. */
   readonly index: number;
   /** The index in `room.order`, or -1 until the message is applied or delivered. */
@@ -156,9 +156,9 @@ export class MessageRecord {
   /** The lowest Lamport timestamp of any message whose `causes` include this message or a later one of its sender. */
   firstEffectTime: number | undefined;
   /** The edits and deletions of this message, in the order in which they were requested. */
-  changes: readonly Change[] = none;
+  changes: readonly ChangeRecord[] = none;
 
-  constructor(id: MessageId, room: Room) {
+  constructor(id: MessageId, room: RoomRecord) {
     this.id = id;
     this.room = room;
     this.index = room.messages.length;
@@ -174,13 +174,13 @@ export class MessageRecord {
 export type MessageName = Pick<MessageRecord, 'id' | 'isProbe'>;
 
 /** An edit or a deletion. Like a message, it has a sender, an outcome, and faults on its path. */
-export class Change extends MessageRecord {
+export class ChangeRecord extends MessageRecord {
   readonly kind: 'edit' | 'delete';
   readonly target: MessageRecord;
   /** The version number that this change creates: 1 for the message's first edit or deletion. */
   readonly place: number;
 
-  constructor(id: MessageId, kind: Change['kind'], target: MessageRecord) {
+  constructor(id: MessageId, kind: ChangeRecord['kind'], target: MessageRecord) {
     super(id, target.room);
     this.kind = kind;
     this.target = target;
@@ -223,7 +223,7 @@ export interface Interval {
   endUs: number | undefined;
 }
 
-export interface Subscription extends Interval {
+export interface SubscriptionPeriod extends Interval {
   /**
    * Whether the client ended the subscription itself: it restarted, left this room, or reconnected to join or leave
    * some room.
@@ -275,7 +275,7 @@ export class Receiver extends Sequence {
    * Whether the client reports its displayed message list. The order is then checked in the list, not in deliveries.
    */
   showsList: boolean;
-  subscriptions: readonly Subscription[] = none;
+  subscriptions: readonly SubscriptionPeriod[] = none;
 
   constructor(node: NodeId, deliveries: Deliveries<MessageRecord>, previous: Receiver | undefined) {
     super(node, deliveries);
@@ -302,7 +302,7 @@ export class Receiver extends Sequence {
   }
 
   /** The latest subscription that started before this event. */
-  subscriptionBefore(seq: number): Subscription | undefined {
+  subscriptionBefore(seq: number): SubscriptionPeriod | undefined {
     return this.subscriptions[partitionPoint(this.subscriptions, ({ startSeq }) => startSeq < seq) - 1];
   }
 
@@ -312,7 +312,7 @@ export class Receiver extends Sequence {
   }
 }
 
-export class Room {
+export class RoomRecord {
   readonly name: RoomId;
   /** Invariant: sorted by `sentSeq`. */
   readonly messages: MessageRecord[] = [];

@@ -21,7 +21,7 @@ import {
   nameOfMessage,
   never,
   type Receiver,
-  type Room,
+  type RoomRecord,
 } from './records.ts';
 
 /** Two messages for which no position in a total order is consistent with all members' deliveries. */
@@ -56,7 +56,7 @@ function hasUnbrokenSequence({ showsList, incarnation, unacknowledgedJoinUs }: R
 }
 
 /** Call this only if no two members got messages in different orders. */
-export function findHiddenGap(room: Room, isFinished: boolean, options: Facts): Anomaly | undefined {
+export function findHiddenGap(room: RoomRecord, isFinished: boolean, options: Facts): Anomaly | undefined {
   const committed = room.messages.filter(isCommitted);
   const byRange = new Map<string, readonly MessageRecord[]>();
   const committedOf = ({ deliveries }: Receiver) => {
@@ -89,7 +89,11 @@ export function findHiddenGap(room: Room, isFinished: boolean, options: Facts): 
   };
 }
 
-function findConflict({ messages }: Room, members: readonly Member[], constraints: Constraints): Conflict | undefined {
+function findConflict(
+  { messages }: RoomRecord,
+  members: readonly Member[],
+  constraints: Constraints,
+): Conflict | undefined {
   const next = new Array<MessageRecord | undefined>(messages.length);
   const previous = new Array<MessageRecord | undefined>(messages.length);
   for (const got of new Set(members.map((member) => member.got))) {
@@ -126,7 +130,7 @@ function findConflict({ messages }: Room, members: readonly Member[], constraint
  * - If all messages have had time to arrive (`isFinished`), the last message of each remaining member is last overall.
  */
 function constraintsOf(
-  room: Room,
+  room: RoomRecord,
   members: readonly Member[],
   isFinished: boolean,
   { happensBefore, guarantees: { order } }: MessageCheckerOptions,

@@ -3,7 +3,7 @@
  * the result of the previous call, and the messages that were sent since.
  */
 import { getOrCreate } from '../../base/maps.ts';
-import type { MessageRecord, Receiver, Room } from './records.ts';
+import type { MessageRecord, Receiver, RoomRecord } from './records.ts';
 
 interface Known {
   /** Invariant: the receiver has got all other messages below `messageCount`. No delivery is ever taken back. */
@@ -15,7 +15,7 @@ export class UndeliveredMessages {
   readonly #byReceiver = new Map<Receiver, Known>();
 
   /** In the order of `room.messages`. */
-  of(receiver: Receiver, { messages }: Room): readonly MessageRecord[] {
+  of(receiver: Receiver, { messages }: RoomRecord): readonly MessageRecord[] {
     const known = getOrCreate(this.#byReceiver, receiver, () => ({ undelivered: [], messageCount: 0 }));
     const candidates = known.undelivered.concat(messages.slice(known.messageCount));
     known.undelivered = candidates.filter((message) => !receiver.deliveries.has(message));

@@ -8,7 +8,7 @@
 import { defined } from '../../base/assert.ts';
 import type { NodeId } from '../../contract/index.ts';
 import type { Facts } from './exemptions.ts';
-import { type MessageRecord, never, type Room } from './records.ts';
+import { type MessageRecord, never, type RoomRecord } from './records.ts';
 
 /** Whether the message must be delivered only because a client that later crashed permanently had delivered it. */
 export function isExpectedOnlyIfUniform(message: MessageRecord, { clients, guarantees, faults }: Facts): boolean {
@@ -28,7 +28,7 @@ export function isExpectedOnlyIfUniform(message: MessageRecord, { clients, guara
  * Under `uniform: false`, undoes the evidence that a permanently crashed client gave for messages. Its deliveries no
  * longer oblige others to deliver, and if it is a peer-to-peer node, neither do its acknowledgements.
  */
-export function withdrawCommits(room: Room, stopped: NodeId, { clients, timeOf }: Facts): void {
+export function withdrawCommits(room: RoomRecord, stopped: NodeId, { clients, timeOf }: Facts): void {
   for (const message of room.messages) {
     const isOwn = message.sender === stopped && clients.isPeer(stopped);
     if (!isOwn && message.firstReceiver !== stopped) continue;

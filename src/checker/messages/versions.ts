@@ -31,11 +31,11 @@ import {
   exemptionOf,
   type Facts,
   isUnacknowledged,
-  type Stage,
+  type Strictness,
 } from './exemptions.ts';
 import type { ListCheck } from './lists.ts';
-import type { Accounts } from './losses.ts';
-import { commit, type MessageRecord, nameOfMessage, never, type Receiver, type Room } from './records.ts';
+import type { LossAccounts } from './losses.ts';
+import { commit, type MessageRecord, nameOfMessage, never, type Receiver, type RoomRecord } from './records.ts';
 import type { VisibleList } from './visible-list.ts';
 
 /** Tracks which version of one edited or deleted message a client displays, since the client's last restart. */
@@ -81,7 +81,7 @@ export class VersionCheck {
    * Called after a client's displayed message list has changed. Returns the versions of edited or deleted messages that
    * the list newly shows.
    */
-  listed(room: Room, list: VisibleList, event: EventOf<'listed'>): readonly Version[] {
+  listed(room: RoomRecord, list: VisibleList, event: EventOf<'listed'>): readonly Version[] {
     const { node, atUs } = event;
     const { placeholderIds } = list;
     return room.changed.flatMap((message) => {
@@ -102,7 +102,7 @@ export class VersionCheck {
   }
 
   /** Resets the client's version history, because a restarted client may show stale cached data until it catches up. */
-  restarted(rooms: Iterable<Room>, event: EventOf<'restarted'>): void {
+  restarted(rooms: Iterable<RoomRecord>, event: EventOf<'restarted'>): void {
     for (const room of rooms) {
       const list = this.#lists.find(room, event.node);
       if (list === undefined) continue;
@@ -136,7 +136,7 @@ export class VersionCheck {
   }
 
   /** Whether the client displays an old version of a message, although a later edit or deletion was acknowledged. */
-  isOutdated(room: Room, node: NodeId): boolean {
+  isOutdated(room: RoomRecord, node: NodeId): boolean {
     const list = this.#lists.find(room, node);
     return room.changed.some((message) => {
       const version = list?.versionOf(message);
@@ -147,7 +147,7 @@ export class VersionCheck {
   /**
    * Checks that each receiver shows the final version of each changed message, and counts the results in the ledger.
    */
-  check(room: Room, accounts: Accounts): void {
+  check(room: RoomRecord, accounts: LossAccounts): void {
     const { stage, ledger } = accounts;
     if (room.changed.length === 0) return;
     const devices = room.receivers.flatMap((receiver) => {
@@ -169,7 +169,7 @@ export class VersionCheck {
   #account(
     sighting: Sighting & { readonly receiver: Receiver },
     reference: Sighting | Pick<Sighting, 'version'>,
-    { stage, anomalies, ledger }: Accounts,
+    { stage, anomalies, ledger }: LossAccounts,
   ): void {
     const { receiver, version } = sighting;
     const expected = reference.version;
@@ -200,7 +200,7 @@ export class VersionCheck {
    * 2. c2 has never shown m1, and c3 still shows it.
    * 3. Either c3 has missed the deletion, or c2 has missed m1.
    */
-  #asProvenBy(reference: Sighting | Pick<Sighting, 'version'>, stage: Stage): Version {
+  #asProvenBy(reference: Sighting | Pick<Sighting, 'version'>, stage: Strictness): Version {
     const { version } = reference;
     const message = messageOf(version);
     const observer = 'node' in reference ? message.room.receiverOf(reference.node) : undefined;
@@ -250,7 +250,7 @@ export class VersionCheck {
    * undefined if the receiver is not a member, or reports no list. If a message's deletion was requested and the
    * message is absent from the displayed range, its version is the deletion.
    */
-  #sightingsOf(room: Room, receiver: Receiver): ((message: MessageRecord) => Version | undefined) | undefined {
+  #sightingsOf(room: RoomRecord, receiver: Receiver): ((message: MessageRecord) => Version | undefined) | undefined {
     const list = this.#lists.find(room, receiver.node);
     const isMember = receiver.state === 'member' || receiver.state === 'stuck';
     if (list === undefined || !isMember) return undefined;
@@ -342,7 +342,7 @@ export class VersionCheck {
     this.#anomalies.add({ ...divergence, describe });
   }
 
-  #exemptionOf(version: Version, receiver: Receiver, stage: Stage, skippedSeq = never): Exemption | undefined {
+  #exemptionOf(version: Version, receiver: Receiver, stage: Strictness, skippedSeq = never): Exemption | undefined {
     const miss = { message: version, receivers: [receiver], laterMessage: undefined, isExempt: false };
     return exemptionOf({ ...miss, skippedSeq, stage }, this.#facts);
   }

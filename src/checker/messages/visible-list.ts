@@ -6,7 +6,7 @@ import type { MessageId } from '../../contract/index.ts';
 import type { EventOf } from './events.ts';
 import { type MessageRecord, nameOfMessage, never } from './records.ts';
 
-export interface Entry {
+export interface VisibleEntry {
   readonly id: MessageId;
   /** Undefined for a tombstone, for a pending entry that may end within its id, and for a message that nobody sent. */
   readonly message: MessageRecord | undefined;
@@ -32,7 +32,7 @@ interface Hole {
 
 export class VisibleList {
   /** Oldest first. */
-  readonly entries: Entry[] = [];
+  readonly entries: VisibleEntry[] = [];
   isFromStart = false;
   /** The application state that the client reports with the list, as JSON. */
   state: string | undefined;
@@ -48,7 +48,7 @@ export class VisibleList {
   readonly scrolledOut = new Set<MessageRecord>();
   /** The messages of which a non-pending entry was removed since the last reload, even if a duplicate entry remains. */
   readonly thinned = new Set<MessageRecord>();
-  readonly #copies = new Map<MessageRecord, { settled: number; pending: number; version?: Entry['version'] }>();
+  readonly #copies = new Map<MessageRecord, { settled: number; pending: number; version?: VisibleEntry['version'] }>();
 
   /** The messages of the non-pending entries, oldest first. */
   get messages(): readonly MessageRecord[] {
@@ -74,7 +74,7 @@ export class VisibleList {
   }
 
   /** Returns the version of the message in its most recently added non-pending entry. */
-  versionOf(message: MessageRecord): Entry['version'] {
+  versionOf(message: MessageRecord): VisibleEntry['version'] {
     return this.has(message) ? this.#copies.get(message)?.version : undefined;
   }
 
@@ -90,7 +90,7 @@ export class VisibleList {
   }
 
   /** Applies an update to the list. Returns the index at which the added entries begin. */
-  change(event: EventOf<'listed'>, added: readonly Entry[]): number {
+  change(event: EventOf<'listed'>, added: readonly VisibleEntry[]): number {
     const { keptAbove, keptBelow, isFromStart, state = this.state, seq, atUs } = event;
     const { entries } = this;
     const start = Math.min(keptAbove, entries.length);
@@ -131,7 +131,7 @@ export class VisibleList {
   /** Returns an excerpt of the list around these messages or, if they are absent, around where `message` belongs. */
   describe(message: MessageRecord, other = message): string {
     const { entries } = this;
-    const isOwn = (entry: Entry) => entry.message === message || entry.message === other;
+    const isOwn = (entry: VisibleEntry) => entry.message === message || entry.message === other;
     const own = entries.flatMap((entry, index) => (isOwn(entry) ? index : []));
     // Estimate the position from the acknowledgement or first delivery, because a message may wait in its sender's
     // outbox long after the send.
@@ -140,7 +140,7 @@ export class VisibleList {
     return this.#excerptAround(own.length > 0 ? own : [place, place + 1]);
   }
 
-  describeEntry(entry: Entry): string {
+  describeEntry(entry: VisibleEntry): string {
     return this.#excerptAround([this.entries.indexOf(entry)]);
   }
 
@@ -153,7 +153,7 @@ export class VisibleList {
     return this.#copies.get(message)?.settled ?? 0;
   }
 
-  #count({ message, version, isPending }: Entry, change: 1 | -1): void {
+  #count({ message, version, isPending }: VisibleEntry, change: 1 | -1): void {
     if (message === undefined) return;
     const copies = this.#copies.get(message) ?? { settled: 0, pending: 0 };
     copies[isPending ? 'pending' : 'settled'] += change;
@@ -173,6 +173,6 @@ export class VisibleList {
   }
 }
 
-export function settledOf({ message, isPending }: Entry): MessageRecord | undefined {
+export function settledOf({ message, isPending }: VisibleEntry): MessageRecord | undefined {
   return isPending ? undefined : message;
 }

@@ -9,7 +9,7 @@ import { comparisonJson, comparisonText } from '../../report/comparison.ts';
 import { ComparisonProgress } from '../../report/index.ts';
 import { formatError, InputError } from '../../scenario/errors.ts';
 import { type ComparisonRow, compare, isInDoubt } from '../../search/compare/index.ts';
-import { type Candidate, systemFile } from '../../search/compare/scenarios.ts';
+import { type ComparedProtocol, systemFile } from '../../search/compare/scenarios.ts';
 import { defaultOptions } from '../../search/explore.ts';
 import type { Failure } from '../../search/failures/failure.ts';
 import { registry } from '../../search/load/built-in-protocols.ts';
@@ -152,7 +152,7 @@ function saveFailure(output: OutputFolder, name: string, failure: Failure): stri
  * Loads the protocols to compare. If names repeat, as with a protocol and a modified copy, the later ones get a number:
  * `rooms_2`. @throws InputError
  */
-function candidatesOf(given: readonly string[]): readonly Candidate[] {
+function candidatesOf(given: readonly string[]): readonly ComparedProtocol[] {
   const counts = new Map<string, number>();
   return [...new Set(given)].map((word) => {
     const [, specifier = word, mutant] = /^(.+)\+([a-z0-9-]+)$/.exec(word) ?? [];

@@ -17,7 +17,7 @@ import { randomSearchRuns } from '../../search/random-search.ts';
 import { isInShard, maxRepeats, type Suite, unsharded } from '../../search/report.ts';
 import type { JudgedReport } from '../../search/verdicts.ts';
 import { setV8Flags } from '../../search/workers/engine-options.ts';
-import type { Plan } from '../inputs.ts';
+import type { PlannedInputs } from '../inputs.ts';
 import { orOwnScenarios, planScenarios, withOwnRegressions } from '../inputs.ts';
 import { type InterruptibleRuns, watchInterruptsDuringRuns, watchInterruptsOfSearch } from '../interruptible-runs.ts';
 import {
@@ -151,7 +151,11 @@ export async function exploreScenarios(
 }
 
 /** @throws InputError if `--test` names a test that a protocol lacks. */
-function watchProgress({ scenarios }: Plan, settings: Omit<ExploreSettings, 'shardOption'>, terminal: Terminal) {
+function watchProgress(
+  { scenarios }: PlannedInputs,
+  settings: Omit<ExploreSettings, 'shardOption'>,
+  terminal: Terminal,
+) {
   const { shard = unsharded } = settings;
   const counts = scenarios.map(({ prepared }) => seedCountOf(prepared.scenario, settings) ?? Number.POSITIVE_INFINITY);
   const total = counts.reduce((sum, count) => sum + Math.ceil((count - shard.index + 1) / shard.of), 0);

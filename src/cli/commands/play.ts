@@ -6,7 +6,7 @@ import { writeAtomically } from '../../base/files/write.ts';
 import { ExitCode } from '../../judge/exit-codes.ts';
 import { baseRunOf, requireProtocol } from '../../report/play/base-run.ts';
 import { playPageOf } from '../../report/play/page.ts';
-import type { Setup } from '../../report/play/scene.ts';
+import type { MenuEntry } from '../../report/play/scene.ts';
 import { prepareStarter, shippedSetups, starterSetupOf } from '../../report/play/starters.ts';
 import { withAdviceOnSize } from '../../report/play/too-large.ts';
 import { InputError } from '../../scenario/errors.ts';
@@ -69,7 +69,7 @@ function writePage(file: string | undefined, request: PlayRequest, terminal: Ter
 interface Opened {
   /** Undefined for the protocols that come with tutti. */
   readonly prepared?: PreparedScenario;
-  readonly setups: readonly Setup[];
+  readonly setups: readonly MenuEntry[];
 }
 
 function open(given: string | undefined, request: PlayRequest): Opened {

@@ -9,7 +9,7 @@ import { defaultOptions } from '../../search/explore.ts';
 import { largeRunFlags } from '../../search/workers/engine-options.ts';
 import { caseOfRun } from '../../search/workers/seed-tasks.ts';
 import { rerunWithMoreHeap } from '../heap.ts';
-import { orOwnScenarios, type Plan, planScenarios } from '../inputs.ts';
+import { orOwnScenarios, type PlannedInputs, planScenarios } from '../inputs.ts';
 import { watchInterruptsDuringRuns } from '../interruptible-runs.ts';
 import { defineCommand, type OptionValues, optionGroup, runAndExploreOptions, scenariosArgument } from '../options.ts';
 import { inputFilesOf, requireDistinctFiles } from '../pictures.ts';
@@ -32,7 +32,7 @@ const runOptions = {
   }),
 } as const;
 
-export type RunRequest = OptionValues<typeof runOptions>;
+export type RunCommandOptions = OptionValues<typeof runOptions>;
 
 export const runCommand = defineCommand({
   arguments: [scenariosArgument],
@@ -60,7 +60,7 @@ Exit codes (if several apply, the first of 130, 70, 2, 4, 1, 3, 0 is used):
  */
 export async function runScenarios(
   files: readonly string[],
-  options: RunRequest,
+  options: RunCommandOptions,
   terminal: Terminal,
   environment: Environment = {},
   rerun: (v8Flags: readonly string[]) => Promise<ExitCode | undefined> = async () => undefined,
@@ -80,8 +80,8 @@ export async function runScenarios(
 }
 
 async function runAndReport(
-  given: Plan,
-  options: RunRequest,
+  given: PlannedInputs,
+  options: RunCommandOptions,
   interrupts: RunWatch,
   searchOutput: SearchOutput,
 ): Promise<ExitCode> {

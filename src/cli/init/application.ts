@@ -9,12 +9,12 @@ import { didYouMean } from '../../scenario/values/wording.ts';
 import type { Terminal } from '../terminal.ts';
 import { servers } from './clients.ts';
 import { languageIn } from './dependencies.ts';
-import { type Entry, entryIn, isNodeFile, plainEntry } from './entry.ts';
+import { type EntryPoint, entryIn, isNodeFile, plainEntry } from './entry.ts';
 import { goEntry, goEntryIn } from './go.ts';
 import { pythonEntry, pythonEntryIn } from './python.ts';
 import { isDatabase, membersOf, type Services, serverOf } from './services.ts';
 
-export type Application = { readonly entry: Entry } | { readonly service: TranslatedService };
+export type Application = { readonly entry: EntryPoint } | { readonly service: TranslatedService };
 
 /** The values of `--app`, `--client` and `--ci`. */
 export interface Wishes {

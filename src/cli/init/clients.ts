@@ -24,7 +24,7 @@ export function endpointOf({ name: host, settings }: TranslatedService): Endpoin
   };
 }
 
-export interface Client {
+export interface ClientTemplate {
   /**
    * Maps each file's name in the project's folder `tutti` to its path in tutti's package. The first file is the client itself.
    */
@@ -35,7 +35,7 @@ export interface Client {
   readonly prepare?: string;
 }
 
-export interface Server extends Pick<Client, 'packages'> {
+export interface ServerRecipe extends Pick<ClientTemplate, 'packages'> {
   /** The names of the server's Docker images, without registry and account, such as `redis`. */
   readonly images: readonly string[];
   /** The port on which the server listens by default. */
@@ -78,7 +78,7 @@ function kafkaAddress({ value }: Endpoint): string | undefined {
     .split('://')[1];
 }
 
-export const servers: Readonly<Record<string, Server>> = {
+export const servers: Readonly<Record<string, ServerRecipe>> = {
   kafka: {
     images: ['kafka', 'kafka-native', 'cp-kafka', 'cp-server'],
     port: 9092,
@@ -162,7 +162,7 @@ export const servers: Readonly<Record<string, Server>> = {
   },
 };
 
-export function nodeClient(name: string, packages: Client['packages']): Client {
+export function nodeClient(name: string, packages: ClientTemplate['packages']): ClientTemplate {
   return {
     files: { 'client.mjs': `scenarios/clients/${name}.mjs` },
     start: { run: './tutti/client.mjs' },
@@ -171,7 +171,7 @@ export function nodeClient(name: string, packages: Client['packages']): Client {
 }
 
 /** Client templates that the user adapts to an application. The first is the default. */
-export const skeletons: Readonly<Record<string, Client>> = {
+export const skeletons: Readonly<Record<string, ClientTemplate>> = {
   sse: nodeClient('sse', { 'eventsource-parser': versionFor('22.12.0', '4.1.5', '3.1.2') }),
   polling: nodeClient('polling', {}),
   websocket: nodeClient('websocket', { ws: '8.23.4' }),

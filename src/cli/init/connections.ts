@@ -13,7 +13,7 @@ import { databasePortOf, isDatabase, membersOf, type Services, serverOf } from '
 
 type Variables = Readonly<Record<string, string>>;
 
-export interface Connections {
+export interface InferredConnections {
   /** The variables that replace those of the environment file. */
   readonly env: Variables;
   readonly reached: Services;
@@ -41,7 +41,7 @@ function expanded(stated: Variables): Variables {
   return variables;
 }
 
-export function connectionsOf(variables: Variables, all: Services): Connections {
+export function connectionsOf(variables: Variables, all: Services): InferredConnections {
   const parts = Object.entries(variables).flatMap(([name, value]) => {
     if (/.HOST(NAME)?$/.test(name)) return fromHost(name, variables, all) ?? [];
     return fromAddress(name, value, all) ?? [];
@@ -76,12 +76,12 @@ function addressOf(host: string, port: number | undefined, all: Services): Addre
   return service && { service, port };
 }
 
-function unknown(name: string): Connections {
+function unknown(name: string): InferredConnections {
   return { env: {}, reached: [], todos: [`set ${name} in env; the host name of a service or program is its name`] };
 }
 
 /** For a pair such as `DB_HOST` and `DB_PORT`. */
-function fromHost(name: string, variables: Variables, all: Services): Connections | undefined {
+function fromHost(name: string, variables: Variables, all: Services): InferredConnections | undefined {
   const host = variables[name] ?? '';
   if (host.includes(':') && !isLocal(host)) return fromAddress(name, host, all);
   const portName = name.replace(/HOST(NAME)?$/, 'PORT');
@@ -108,7 +108,7 @@ const schemePorts = new Map([
 ]);
 
 /** For a URL, or `HOST:PORT`. */
-function fromAddress(name: string, value: string, all: Services): Connections | undefined {
+function fromAddress(name: string, value: string, all: Services): InferredConnections | undefined {
   const [, scheme, user, password, host = '', stated, rest = ''] = addressPattern.exec(value) ?? [];
   if (scheme === undefined && stated === undefined) return undefined;
   const defaultPort = schemePorts.get(scheme?.replace(/\+srv$|(?<=redis|amqp|mqtt)s$/, '') ?? '');

@@ -108,14 +108,14 @@ const kinds: readonly Kind[] = [
   },
 ];
 
-export interface Database extends Recipe {
+export interface DatabaseRecipe extends Recipe {
   readonly name: string;
   /** The driver that the application depends on. */
   readonly dependency: string;
 }
 
 interface InstalledDatabases {
-  readonly databases: readonly Database[];
+  readonly databases: readonly DatabaseRecipe[];
   /** The variables that lead the application to these databases. */
   readonly env: Variables;
   /** The application's variables, without those of `env`. */

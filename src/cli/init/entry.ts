@@ -9,7 +9,7 @@ import { withForwardSlashes } from '../../base/files/folders.ts';
 import { kindOf, readText } from '../../base/files/read.ts';
 
 /** An application, and how it starts. */
-export interface Entry {
+export interface EntryPoint {
   /** Relative to the working directory. */
   readonly file: string;
   /** Undefined for Node, whose file runs with `run`. */
@@ -41,7 +41,7 @@ export function manifestIn(folder: string): z.infer<typeof manifest> {
   return manifest.parse(objectIn(join(folder, 'package.json')));
 }
 
-export function entryIn(folder: string): Entry | undefined {
+export function entryIn(folder: string): EntryPoint | undefined {
   const { main, scripts = {} } = manifestIn(folder);
   if (scripts.start !== undefined) return entryOfCommands(commandsOf('start', scripts), folder);
   // Without a script, `npm start` runs server.js.
@@ -49,7 +49,7 @@ export function entryIn(folder: string): Entry | undefined {
   return file ? plainEntry(file) : undefined;
 }
 
-export function plainEntry(file: string): Entry {
+export function plainEntry(file: string): EntryPoint {
   return { file, args: [], env: {}, todos: [] };
 }
 
@@ -80,7 +80,7 @@ function commandsOf(name: string, scripts: Readonly<Record<string, string>>): re
   });
 }
 
-function entryOfCommands(commands: readonly Words[], folder: string): Entry | undefined {
+function entryOfCommands(commands: readonly Words[], folder: string): EntryPoint | undefined {
   const earlier = commands.slice(0, -1).map((words) => words.join(' '));
   const words = commands.at(-1) ?? [];
   const changesFolder = earlier.some((command) => command.startsWith('cd '));
@@ -104,7 +104,7 @@ function entryOfCommands(commands: readonly Words[], folder: string): Entry | un
   };
 }
 
-function nestEntry([action, ...options]: Words, folder: string): Entry | undefined {
+function nestEntry([action, ...options]: Words, folder: string): EntryPoint | undefined {
   // A word after `start` names one application of a monorepo, or is the value of an option that may change the entry.
   if (action !== 'start' || options.some((word) => !word.startsWith('-'))) return undefined;
   const { sourceRoot, entryFile } = nestSettings.parse(objectIn(join(folder, 'nest-cli.json')));
@@ -117,7 +117,7 @@ const preloadOption = /^(-r|--require|--import)$/;
 const optionWithValue = /^(-r|--require|--import|--loader|--env-file.*|--watch-path|--tsconfig|-P|--project)$/;
 const nodemonOptionWithValue = /^(-w|--watch|-e|--ext|-i|--ignore|-x|--exec|-d|--delay|--config)$/;
 
-function nodeEntry(runner: string, given: Words, folder: string): Entry | undefined {
+function nodeEntry(runner: string, given: Words, folder: string): EntryPoint | undefined {
   if (!runners.includes(basename(runner))) return undefined;
   const words = runner === 'tsx' && given[0] === 'watch' ? given.slice(1) : [...given];
   const options: (readonly [name: string, value: string])[] = [];

@@ -3,19 +3,19 @@ import { basename, dirname, join, relative, resolve } from 'node:path';
 import { ancestorsOf, nearestWith, withForwardSlashes } from '../../base/files/folders.ts';
 import { kindOf, readFolder } from '../../base/files/read.ts';
 import { shellQuoted } from '../../base/shell.ts';
-import { type Entry, plainEntry } from './entry.ts';
+import { type EntryPoint, plainEntry } from './entry.ts';
 import { goBuildInfoOf } from './go-build-info.ts';
 import { textOrNothing } from './template.ts';
 
 /** Takes the module's own main package, or else the only one in `cmd`. */
-export function goEntryIn(folder: string): Entry | undefined {
+export function goEntryIn(folder: string): EntryPoint | undefined {
   const commands = namesIn(join(folder, 'cmd')).map((name) => join(folder, 'cmd', name));
   const [main, other] = isMainPackage(folder) ? [folder] : commands.filter(isMainPackage);
   return main === undefined || other !== undefined ? undefined : goEntry(main);
 }
 
 /** `path` is the folder of a main package, or one of its files. */
-export function goEntry(path: string): Entry | undefined {
+export function goEntry(path: string): EntryPoint | undefined {
   const main = path.endsWith('.go') && kindOf(path) === 'file' ? dirname(path) : path;
   const module = nearestWith('go.mod', ancestorsOf(resolve(main)));
   const file = mainFileOf(main);

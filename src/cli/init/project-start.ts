@@ -15,7 +15,7 @@ import { skeletons } from './clients.ts';
 import type { ComposeFiles } from './compose-files.ts';
 import { languageIn } from './dependencies.ts';
 import { manifestIn } from './entry.ts';
-import { freeName, type Proposal, proposalFor } from './proposal.ts';
+import { freeName, proposalFor, type ScenarioProposal } from './proposal.ts';
 import { isDatabase, serverOf } from './services.ts';
 import { inFolder, manualPage, type Start, shippedText, startDateLine } from './template.ts';
 
@@ -94,7 +94,7 @@ function translated(compose: ComposeFiles | undefined, leftOut: readonly string[
 }
 
 function stepsOf(
-  { client, todos, program, databases = [] }: Proposal,
+  { client, todos, program, databases = [] }: ScenarioProposal,
   { folder, translation }: Project,
 ): readonly string[] {
   const { dependencies, devDependencies } = manifestIn(folder);
@@ -149,7 +149,7 @@ function envLines(env: Readonly<Record<string, string>>): readonly string[] {
   return ['    env:', ...Object.entries(env).map(([name, value]) => `      ${name}: ${inline(value)}`)];
 }
 
-function scenarioOf(proposal: Proposal, { folder, compose, translation }: Project, clientName: string): string {
+function scenarioOf(proposal: ScenarioProposal, { folder, compose, translation }: Project, clientName: string): string {
   const { program, databases = [], leftOut, client, todos, guarantees, chaos } = proposal;
   const pathOf = (file: string) => {
     const path = withForwardSlashes(relative(folder, file));

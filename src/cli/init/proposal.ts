@@ -5,15 +5,23 @@ import { ancestorsOf, nearestWith } from '../../base/files/folders.ts';
 import type { TranslatedService } from '../../scenario/compose/translate.ts';
 import { InputError } from '../../scenario/errors.ts';
 import type { Application } from './application.ts';
-import { type Client, endpointOf, except, nodeClient, type Server, servers, skeletons } from './clients.ts';
+import {
+  type ClientTemplate,
+  endpointOf,
+  except,
+  nodeClient,
+  type ServerRecipe,
+  servers,
+  skeletons,
+} from './clients.ts';
 import { connectionsOf, envFileIn, isLocal, missingAddresses } from './connections.ts';
-import { type Database, installedDatabases } from './databases.ts';
+import { type DatabaseRecipe, installedDatabases } from './databases.ts';
 import { dependenciesIn } from './dependencies.ts';
-import type { Entry } from './entry.ts';
+import type { EntryPoint } from './entry.ts';
 import { containerOf, isDatabase, membersOf, portsOf, type Services, serverOf, withDependents } from './services.ts';
 
 /** The program that runs the application's entry file. */
-interface EntryProgram extends Omit<Entry, 'todos'> {
+interface EntryProgram extends Omit<EntryPoint, 'todos'> {
   readonly name: string;
   readonly port: number;
   readonly after: readonly string[];
@@ -24,7 +32,7 @@ interface Target {
   readonly names: readonly string[];
   readonly program?: EntryProgram;
   /** The databases that the dependencies name, and that no service provides. */
-  readonly databases?: readonly Database[];
+  readonly databases?: readonly DatabaseRecipe[];
   /** The services that do not run, each with the reason. */
   readonly leftOut: ReadonlyMap<string, string>;
   readonly todos: readonly string[];
@@ -32,8 +40,8 @@ interface Target {
   readonly summary: string;
 }
 
-export interface Proposal extends Target, Pick<Server, 'guarantees' | 'chaos'> {
-  readonly client: Client;
+export interface ScenarioProposal extends Target, Pick<ServerRecipe, 'guarantees' | 'chaos'> {
+  readonly client: ClientTemplate;
   readonly clientEnv: Readonly<Record<string, string>>;
   /** Whether the user must adapt the client. */
   readonly isSkeleton: boolean;
@@ -42,7 +50,7 @@ export interface Proposal extends Target, Pick<Server, 'guarantees' | 'chaos'> {
 type HttpTarget = Target & { readonly port: number };
 
 /** `kind` is the value of `--client`. */
-export function proposalFor(application: Application, all: Services, kind: string | undefined): Proposal {
+export function proposalFor(application: Application, all: Services, kind: string | undefined): ScenarioProposal {
   if ('entry' in application) return withSkeleton(entryTarget(application.entry, all), all, kind);
   const { service } = application;
   const server = kind ?? serverOf(service);
@@ -59,7 +67,7 @@ export function freeName(name: string, all: Services): string {
 
 const defaultPort = 3000;
 
-function entryTarget(entry: Entry, all: Services): HttpTarget {
+function entryTarget(entry: EntryPoint, all: Services): HttpTarget {
   const name = freeName('app', all) === 'app' ? 'app' : freeName('server', all);
   const container = containerOf(entry.file, all);
   const leftOut = container === undefined ? [] : withDependents(container, all);
@@ -116,7 +124,7 @@ function entryTarget(entry: Entry, all: Services): HttpTarget {
   };
 }
 
-function rootOf({ file, linux }: Entry): string {
+function rootOf({ file, linux }: EntryPoint): string {
   return linux?.root ?? nearestWith('package.json', ancestorsOf(dirname(resolve(file)))) ?? dirname(file);
 }
 
@@ -132,7 +140,7 @@ function serviceTarget(service: TranslatedService): HttpTarget {
   };
 }
 
-function withSkeleton(target: HttpTarget, all: Services, kind = 'sse'): Proposal {
+function withSkeleton(target: HttpTarget, all: Services, kind = 'sse'): ScenarioProposal {
   const client = skeletons[kind];
   if (client === undefined)
     throw InputError.of('--client', `the ${kind} client talks to a service`, 'name a service with --app');
@@ -166,7 +174,7 @@ function browserEnv({ names: [name], port, program, leftOut }: HttpTarget, all: 
   return { SERVER: `http://${host}`, HOST_RULES: [...hosts].map((rule) => `MAP ${rule.join(' ')}`).join(', ') };
 }
 
-function withServerClient(kind: string, service: TranslatedService, all: Services): Proposal {
+function withServerClient(kind: string, service: TranslatedService, all: Services): ScenarioProposal {
   const { takesList, packages, url, todo, guarantees, chaos } = defined(servers[kind], 'the chosen server');
   const isKnown = serverOf(service) === kind;
   const targets = takesList && isKnown ? membersOf(kind, all) : [service];

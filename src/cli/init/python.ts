@@ -4,7 +4,7 @@ import { z } from 'zod';
 import { ancestorsOf, withForwardSlashes } from '../../base/files/folders.ts';
 import { exists, kindOf, readText } from '../../base/files/read.ts';
 import { shellQuoted } from '../../base/shell.ts';
-import { type Entry, lenient, plainEntry } from './entry.ts';
+import { type EntryPoint, lenient, plainEntry } from './entry.ts';
 import { textOrNothing } from './template.ts';
 import { tomlIn } from './toml.ts';
 
@@ -13,12 +13,12 @@ export const pythonManifests = ['requirements.txt', 'pyproject.toml'];
 const usualFiles = ['manage.py', 'server.py', 'app.py', 'main.py', 'app/main.py', 'src/main.py'];
 
 /** Undefined unless exactly one file has a usual name. */
-export function pythonEntryIn(folder: string): Entry | undefined {
+export function pythonEntryIn(folder: string): EntryPoint | undefined {
   const [file, other] = usualFiles.map((name) => join(folder, name)).filter(exists);
   return file === undefined || other !== undefined ? undefined : pythonEntry(file);
 }
 
-export function pythonEntry(file: string): Entry | undefined {
+export function pythonEntry(file: string): EntryPoint | undefined {
   if (!file.endsWith('.py') || kindOf(file) !== 'file') return undefined;
   const project = pythonProjectAbove(dirname(resolve(file)));
   const root = relative('.', project ?? dirname(file)) || '.';

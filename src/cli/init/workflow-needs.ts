@@ -31,7 +31,7 @@ import { type NodeVersion, nodeVersionIn } from './node-version.ts';
 import { environmentCommands, pythonProjectAbove, pythonVersionFileOf } from './python.ts';
 import { inFolder } from './template.ts';
 
-export interface Needs {
+export interface WorkflowNeeds {
   readonly node: NodeVersion;
   /** The file that states the Python of the virtual environments. Without one, they get the Python of Ubuntu. */
   readonly pythonFile?: string | undefined;
@@ -56,13 +56,13 @@ interface Place {
 }
 
 /** `folder` is the folder in which the jobs run. */
-export function needsOf(folder: string, scenarios: readonly string[]): Needs {
+export function needsOf(folder: string, scenarios: readonly string[]): WorkflowNeeds {
   const folders = foldersUpToRepository(resolve(folder));
-  const parts: readonly Partial<Needs>[] = [
+  const parts: readonly Partial<WorkflowNeeds>[] = [
     { build: nodeInstallationIn(folders) },
     ...scenarios.flatMap((file) => needsOfScenario(file, resolve(folder))),
   ];
-  const union = (key: Exclude<keyof Needs, 'node' | 'pythonFile' | 'usesGo'>) => [
+  const union = (key: Exclude<keyof WorkflowNeeds, 'node' | 'pythonFile' | 'usesGo'>) => [
     ...new Set(parts.flatMap((part) => part[key] ?? [])),
   ];
   return {
@@ -95,7 +95,7 @@ function nodeInstallationIn(folders: readonly string[]): readonly string[] {
   return installations.get(basename(lock ?? '')) ?? ['npm ci'];
 }
 
-function needsOfScenario(file: string, folder: string): readonly Partial<Needs>[] {
+function needsOfScenario(file: string, folder: string): readonly Partial<WorkflowNeeds>[] {
   const text = readText(file);
   if (!hasPrograms({ file, text })) return [];
   const source = readSource(text, file);
@@ -114,7 +114,11 @@ function needsOfScenario(file: string, folder: string): readonly Partial<Needs>[
   return programs.flatMap((program) => needsOfProgram(program, dirname(file), folder));
 }
 
-function needsOfProgram(program: ProgramPlan, scenarioFolder: string, folder: string): readonly Partial<Needs>[] {
+function needsOfProgram(
+  program: ProgramPlan,
+  scenarioFolder: string,
+  folder: string,
+): readonly Partial<WorkflowNeeds>[] {
   const place = { folder, cwd: cwdOnRealMachine(program, scenarioFolder) };
   const stated = commandsOf(program).flatMap(namesOf);
   // An installed tool brings its interpreter, but a script of the project does not.
@@ -145,11 +149,11 @@ function namesOf(words: readonly string[]): readonly string[] {
   return [name, ...(hasScript ? simpleCommandsOf(['/bin/sh', '-c', script]).flatMap(namesOf) : [])];
 }
 
-function gap(name: string, reason: string): Partial<Needs> {
+function gap(name: string, reason: string): Partial<WorkflowNeeds> {
   return { gaps: [`${name}: ${reason}`] };
 }
 
-function needsOfCommand(name: string, place: Place): Partial<Needs> {
+function needsOfCommand(name: string, place: Place): Partial<WorkflowNeeds> {
   const { folder, cwd } = place;
   if (name.includes('$')) return gap(name, 'its name depends on a variable');
   if (!name.includes('/') || isAbsolute(name)) return needsOfSystemCommand(name, place);
@@ -177,7 +181,7 @@ function environmentOf(name: string, { cwd }: Place): string | undefined {
   return basename(bin) === 'bin' && isEnvironment ? environment : undefined;
 }
 
-function needsOfEnvironment(environment: string, { folder, cwd }: Place): Partial<Needs> {
+function needsOfEnvironment(environment: string, { folder, cwd }: Place): Partial<WorkflowNeeds> {
   const project = pythonProjectAbove(dirname(environment)) ?? pythonProjectAbove(cwd);
   const name = relative(folder, environment);
   if (!contains(repositoryOf(folder) ?? folder, environment)) return gap(name, 'it is outside of the repository');
@@ -195,7 +199,7 @@ const versionInName = /-\d+(\.\d+)?(?=-|$)|(?<=python3)\.\d+|\d+\.\d+/;
 const vendorPackage =
   /^(mongodb|elasticsearch|opensearch|cassandra|scylla|couchdb|clickhouse|emqx|confluent|mysql-community)/;
 
-function needsOfSystemCommand(name: string, { cwd }: Place): Partial<Needs> {
+function needsOfSystemCommand(name: string, { cwd }: Place): Partial<WorkflowNeeds> {
   if (['node', 'npm', 'npx', 'sh', '/bin/sh'].includes(name)) return {};
   const binary = findBinary(name, cwd);
   if (binary !== undefined && basePythonOf(binary) !== undefined)

@@ -6,7 +6,7 @@ import { join, relative, resolve } from 'node:path';
 import { repositoryOf, withForwardSlashes } from '../../base/files/folders.ts';
 import { shellQuoted } from '../../base/shell.ts';
 import type { Template } from './template.ts';
-import { type Needs, sandboxPackage } from './workflow-needs.ts';
+import { sandboxPackage, type WorkflowNeeds } from './workflow-needs.ts';
 
 /** The inputs of the cache actions. `BASE` ends with a slash. */
 const baseReport = `{ path: "\${{ env.BASE }}.tutti-cache", key: "tutti-base-\${{ env.BASE_COMMIT }}" }`;
@@ -31,7 +31,7 @@ const packagesVariable = (packages: readonly string[]) => `  # The Ubuntu packag
 `;
 
 /** The actions take a path from the root of the repository, whatever the working directory is. */
-function setUp({ node, pythonFile, usesGo, packages }: Needs, root: string): string {
+function setUp({ node, pythonFile, usesGo, packages }: WorkflowNeeds, root: string): string {
   const version =
     node.file === undefined
       ? `node-version: ${JSON.stringify(node.version)}`
@@ -78,7 +78,7 @@ export function workflowPath(folder: string): string {
 }
 
 /** The jobs run in `folder`. `path` names a scenario or a folder of scenarios, relative to `folder`. */
-export function githubWorkflow(folder: string, path: string, needs: Needs): Template {
+export function githubWorkflow(folder: string, path: string, needs: WorkflowNeeds): Template {
   const root = rootOf(folder);
   const inRepository = (name: string) => pathFrom(root, join(folder, name));
   const scenario = shellQuoted(withForwardSlashes(path));

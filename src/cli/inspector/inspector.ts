@@ -4,7 +4,7 @@ import type { Worker } from 'node:worker_threads';
 import type { WebSocket } from 'ws';
 import { RunLink, type RunMessage } from './run-link.ts';
 import { listen } from './server.ts';
-import { Target } from './target.ts';
+import { DebugTarget } from './target.ts';
 import { errorReply, Workers } from './workers.ts';
 
 export interface InspectOptions {
@@ -34,7 +34,7 @@ export async function inspect(options: InspectOptions): Promise<string | undefin
   const link = new RunLink();
   const debuggers = new EventEmitter();
   const server = await listen(options.port, options.title, (socket) => {
-    const target = new Target({
+    const target = new DebugTarget({
       files: options.files,
       notify: (method, params) => socket.send(JSON.stringify({ method, params })),
       // If several debuggers connect, the first one that has set its breakpoints controls the run.
@@ -52,7 +52,7 @@ export async function inspect(options: InspectOptions): Promise<string | undefin
   }
 }
 
-function serve(socket: WebSocket, target: Target): void {
+function serve(socket: WebSocket, target: DebugTarget): void {
   const answer = async (text: string) => {
     const { id, method, params = {} } = JSON.parse(text);
     const reply = await target.handle(method, params).catch((error: Error) => errorReply(error.message));
@@ -63,7 +63,11 @@ function serve(socket: WebSocket, target: Target): void {
   socket.on('close', () => target.detach());
 }
 
-async function run(target: Target, link: RunLink, { nodes, startRun }: InspectOptions): Promise<string | undefined> {
+async function run(
+  target: DebugTarget,
+  link: RunLink,
+  { nodes, startRun }: InspectOptions,
+): Promise<string | undefined> {
   const workers = new Workers();
   const worker = startRun(link.memory);
   const outcome = new EventEmitter();

@@ -1,6 +1,6 @@
 /** Translates positions between a source file and its compiled code. Lines and columns count from 0. */
 import { decode } from '@jridgewell/sourcemap-codec';
-import type { CompiledFile } from '../../simulator/sandbox/debug-hooks.ts';
+import type { SourceMappedFile } from '../../simulator/sandbox/debug-hooks.ts';
 
 export interface Position {
   readonly lineNumber: number;
@@ -35,7 +35,7 @@ export function unchangedPositions(lineCount: number): Positions {
 const compare = (one: Position, other: Position): number =>
   one.lineNumber - other.lineNumber || one.columnNumber - other.columnNumber;
 
-export function compiledPositions({ mappings, wrapperLength }: CompiledFile): Positions {
+export function compiledPositions({ mappings, wrapperLength }: SourceMappedFile): Positions {
   const lines = decode(mappings).map((segments, lineNumber) =>
     segments.flatMap(([column, , sourceLine, sourceColumn = 0]) => {
       const code = { lineNumber, columnNumber: column + (lineNumber === 0 ? wrapperLength : 0) };

@@ -4,13 +4,13 @@
  * shared memory.
  */
 import type { MessagePort } from 'node:worker_threads';
-import type { CompiledFile, DebugHooks, ProgramThread } from '../../simulator/sandbox/debug-hooks.ts';
+import type { DebugHooks, ProgramThread, SourceMappedFile } from '../../simulator/sandbox/debug-hooks.ts';
 
 // Saved before the determinism sandbox replaces `Atomics.wait`.
 const { wait } = Atomics;
 
 export type RunMessage =
-  | { readonly type: 'compiled'; readonly file: CompiledFile }
+  | { readonly type: 'compiled'; readonly file: SourceMappedFile }
   | { readonly type: 'program'; readonly thread: ProgramThread }
   | { readonly type: 'protocol'; readonly threadId: number }
   | { readonly type: 'ended'; readonly digest: string | undefined };

@@ -1,7 +1,7 @@
 /** The source files that the debugger sees. Each file appears as one script, even if several threads have loaded it. */
 import { readFileSync } from 'node:fs';
 import { pathToFileURL } from 'node:url';
-import type { CompiledFile } from '../../simulator/sandbox/debug-hooks.ts';
+import type { SourceMappedFile } from '../../simulator/sandbox/debug-hooks.ts';
 import { compiledPositions, type Positions, unchangedPositions } from './positions.ts';
 
 /** The debugger sees one execution context. */
@@ -18,7 +18,7 @@ export interface SourceFile {
 
 export class Sources {
   readonly #files = new Map<string, SourceFile>();
-  readonly #compiled = new Map<string, CompiledFile>();
+  readonly #compiled = new Map<string, SourceMappedFile>();
   readonly #announce: (scriptParsed: object) => void;
 
   constructor(announce: (scriptParsed: object) => void) {
@@ -52,7 +52,7 @@ export class Sources {
     return file;
   }
 
-  setCompiled(file: CompiledFile): void {
+  setCompiled(file: SourceMappedFile): void {
     this.#compiled.set(file.path, file);
   }
 

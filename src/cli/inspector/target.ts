@@ -5,7 +5,7 @@
 import { getOrCreate } from '../../base/maps.ts';
 import type { ProgramThread } from '../../simulator/sandbox/debug-hooks.ts';
 import { contextId, type SourceFile, Sources } from './sources.ts';
-import { type Breakpoint, type Location, type Script, Thread } from './thread.ts';
+import { type Breakpoint, InspectedThread, type ParsedScript, type ScriptLocation } from './thread.ts';
 import { errorReply, type Fields, type Reply, type WorkerSession } from './workers.ts';
 
 export interface TargetOptions {
@@ -34,10 +34,10 @@ const ignored = /\.(?:enable|disable|set(?!ScriptSource)\w+|release\w+|discard\w
 const done: Reply = { result: {} };
 const notPaused = errorReply('tutti can do this only while the run is paused');
 
-export class Target {
+export class DebugTarget {
   readonly sources: Sources;
   readonly #options: TargetOptions;
-  readonly #threads = new Set<Thread>();
+  readonly #threads = new Set<InspectedThread>();
   readonly #breakpoints = new Map<string, Breakpoint>();
   /** For each breakpoint, the ids of the scripts for which its location has been reported to the debugger. */
   readonly #resolved = new Map<Breakpoint, Set<string>>();
@@ -46,7 +46,7 @@ export class Target {
    * The paused threads. The debugger sees only the first. There are several only if a pause request has also reached a
    * waiting thread.
    */
-  readonly #pauses: { readonly thread: Thread; readonly params: Fields }[] = [];
+  readonly #pauses: { readonly thread: InspectedThread; readonly params: Fields }[] = [];
   #breakpointCount = 0;
   #lastStep = 'Debugger.stepInto';
   #lastNode: string | undefined;
@@ -60,7 +60,7 @@ export class Target {
   /** Starts debugging a thread. The thread must not run the user's code until the returned promise has resolved. */
   async attach(session: WorkerSession, program: ProgramThread | undefined): Promise<void> {
     if (this.#state === 'detached') return;
-    const thread = new Thread(session, this.sources, program);
+    const thread = new InspectedThread(session, this.sources, program);
     this.#threads.add(thread);
     session.onEvent = (method, params) => this.#onEvent(thread, method, params);
     session.onEnd = () => this.#threads.delete(thread);
@@ -149,7 +149,7 @@ export class Target {
     return thread?.translate(await thread.session.request(method, query)) ?? notPaused;
   }
 
-  #apply({ session, hiddenUrls }: Thread, method: string, params: Fields): void {
+  #apply({ session, hiddenUrls }: InspectedThread, method: string, params: Fields): void {
     const patterns = method === 'Debugger.setBlackboxPatterns' && [...hiddenUrls, ...params.patterns];
     void session.request(method, patterns ? { patterns } : params);
   }
@@ -165,7 +165,11 @@ export class Target {
   }
 
   /** Sets the breakpoint if it is in this script. Returns its location unless the debugger knows it already. */
-  async #resolve(breakpoint: Breakpoint, thread: Thread, script: Script): Promise<Location | undefined> {
+  async #resolve(
+    breakpoint: Breakpoint,
+    thread: InspectedThread,
+    script: ParsedScript,
+  ): Promise<ScriptLocation | undefined> {
     const location = breakpoint.isIn(script.file) ? await thread.setBreakpoint(breakpoint, script) : undefined;
     const known = getOrCreate(this.#resolved, breakpoint, () => new Set());
     if (location === undefined || known.has(location.scriptId)) return undefined;
@@ -173,7 +177,7 @@ export class Target {
     return location;
   }
 
-  #onEvent(thread: Thread, method: string, params: Fields): void {
+  #onEvent(thread: InspectedThread, method: string, params: Fields): void {
     if (this.#state === 'detached') return;
     if (method === 'Debugger.scriptParsed') this.#onScript(thread, params);
     else if (method === 'Debugger.paused') this.#onPause(thread, params);
@@ -182,7 +186,7 @@ export class Target {
       this.#options.notify(method, { ...thread.translate(params), executionContextId: contextId });
   }
 
-  #onScript(thread: Thread, { scriptId, url }: Fields): void {
+  #onScript(thread: InspectedThread, { scriptId, url }: Fields): void {
     const script = thread.addScript(scriptId, url);
     if (script === undefined) return;
     for (const [breakpointId, breakpoint] of this.#breakpoints) {
@@ -192,7 +196,7 @@ export class Target {
     }
   }
 
-  #onPause(thread: Thread, original: Fields): void {
+  #onPause(thread: InspectedThread, original: Fields): void {
     const params = thread.translate(original);
     const methods = this.#requestsToSkip(thread, original.callFrames[0].location, params);
     for (const method of methods) void thread.session.request(method);
@@ -204,7 +208,11 @@ export class Target {
    * Some V8 pauses, such as those in Node's internals, must be hidden from the debugger. For such a pause, returns the
    * inspector requests that continue past it. Returns an empty list if the debugger should see the pause.
    */
-  #requestsToSkip(thread: Thread, location: Location, { reason, hitBreakpoints = [], callFrames }: Fields): string[] {
+  #requestsToSkip(
+    thread: InspectedThread,
+    location: ScriptLocation,
+    { reason, hitBreakpoints = [], callFrames }: Fields,
+  ): string[] {
     const resume = 'Debugger.resume';
     if (reason === 'instrumentation') return this.#state === 'pausing' ? ['Debugger.pause', resume] : [resume];
     const isStep = /^(?:step|other|ambiguous)$/.test(reason) && hitBreakpoints.length === 0;
@@ -215,7 +223,7 @@ export class Target {
     return script.positions.hasSource(location.lineNumber) ? [] : [this.#lastStep];
   }
 
-  #onResume(thread: Thread): void {
+  #onResume(thread: InspectedThread): void {
     if (this.#pauses[0]?.thread !== thread) return;
     this.#pauses.shift();
     this.#options.onPausedThreads(this.#pauses.length);

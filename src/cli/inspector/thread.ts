@@ -15,9 +15,9 @@ export interface Breakpoint {
   isIn(file: SourceFile): boolean;
 }
 
-export type Location = Position & { readonly scriptId: string };
+export type ScriptLocation = Position & { readonly scriptId: string };
 
-export interface Script {
+export interface ParsedScript {
   /** The script's id and URL within its thread. The debugger sees those of `file` instead. */
   readonly scriptId: string;
   readonly url: string;
@@ -41,14 +41,14 @@ const hiddenInPrograms = ['^(?!file:)', `^${ownFolder}(?!protocols/)`];
 /** A protocol runs in the same thread as tutti's dependencies, so those are hidden too. */
 const hiddenInProtocols = [...hiddenInPrograms, '/node_modules/(?:jiti|seedrandom|yaml|zod)/'];
 
-export class Thread {
+export class InspectedThread {
   readonly session: WorkerSession;
   /** Undefined for the thread of a protocol. */
   readonly program: ProgramThread | undefined;
   readonly hiddenUrls: readonly string[];
   readonly #sources: Sources;
   /** The scripts, keyed by their script id within this thread. */
-  readonly #scripts = new Map<string, Script>();
+  readonly #scripts = new Map<string, ParsedScript>();
   /** Maps each breakpoint's id within this thread to the id that the debugger knows. */
   readonly #breakpointIds = new Map<string, string>();
 
@@ -59,12 +59,12 @@ export class Thread {
     this.#sources = sources;
   }
 
-  get scripts(): readonly Script[] {
+  get scripts(): readonly ParsedScript[] {
     return [...this.#scripts.values()];
   }
 
   /** Registers a script that the thread has loaded. Returns undefined if the script is hidden from the debugger. */
-  addScript(scriptId: string, url: string): Script | undefined {
+  addScript(scriptId: string, url: string): ParsedScript | undefined {
     if (this.hiddenUrls.some((pattern) => new RegExp(pattern).test(url))) return undefined;
     const path = this.#realPathOf(url);
     const file = path === undefined ? undefined : this.#sources.open(path);
@@ -75,7 +75,7 @@ export class Thread {
   }
 
   /** Returns the location at which V8 will stop, if there is one. */
-  async setBreakpoint(breakpoint: Breakpoint, { url, positions }: Script): Promise<Location | undefined> {
+  async setBreakpoint(breakpoint: Breakpoint, { url, positions }: ParsedScript): Promise<ScriptLocation | undefined> {
     const position = positions.toCode(breakpoint.position);
     if (position === undefined) return undefined;
     const { result } = await this.session.request('Debugger.setBreakpointByUrl', {
@@ -96,12 +96,12 @@ export class Thread {
     }
   }
 
-  scriptWithId(scriptId: string): Script | undefined {
+  scriptWithId(scriptId: string): ParsedScript | undefined {
     return this.#scripts.get(scriptId);
   }
 
   /** Translates a source location from the debugger to this thread's script and compiled position. */
-  toCode({ scriptId, lineNumber, columnNumber = 0 }: Location): Location | undefined {
+  toCode({ scriptId, lineNumber, columnNumber = 0 }: ScriptLocation): ScriptLocation | undefined {
     const script = this.scripts.findLast(({ file }) => file.scriptId === scriptId);
     const position = script?.positions.toCode({ lineNumber, columnNumber });
     return script && position && { scriptId: script.scriptId, ...position };
@@ -119,7 +119,7 @@ export class Thread {
     });
   }
 
-  #toSource(location: Location): Fields {
+  #toSource(location: ScriptLocation): Fields {
     const script = this.#scripts.get(location.scriptId);
     if (script === undefined) return { ...location, scriptId: '0' };
     const { scriptId, url } = script.file;

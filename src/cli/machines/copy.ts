@@ -12,7 +12,7 @@ import { createFolder } from '../../base/files/write.ts';
 import { ExitCode } from '../../judge/exit-codes.ts';
 import { pluralize } from '../../report/format.ts';
 import { executeUntil, type StopPoint } from '../../run/stop-point.ts';
-import type { FileTree, SimNode } from '../../simulator/index.ts';
+import type { FileTreeNode, SimNode } from '../../simulator/index.ts';
 import { optionsOfVisit } from '../exec-words.ts';
 import { listNames } from '../open-run.ts';
 import { allowOnly } from '../options.ts';
@@ -63,7 +63,7 @@ function targetOf(destination: string, name: string): string {
   });
 }
 
-function findFile({ spec, disk }: SimNode, path: string): FileTree | undefined {
+function findFile({ spec, disk }: SimNode, path: string): FileTreeNode | undefined {
   return spec.findFile === undefined ? disk.findFile(path) : spec.findFile(disk, path);
 }
 
@@ -79,7 +79,7 @@ function describeNearestFolder(node: SimNode, path: string): string | undefined 
  * Returns the number of files written. Adds owner permissions, so that the user can read and delete every copy. @throws
  * FileError
  */
-function writeTree(tree: FileTree, path: string, onSkip: (path: string, kind: string) => void): number {
+function writeTree(tree: FileTreeNode, path: string, onSkip: (path: string, kind: string) => void): number {
   return withFileErrors(path, 'written', () => {
     if (tree.kind === 'file') writeFile(tree, path);
     else if (tree.kind === 'symlink') symlinkSync(tree.target, path);
@@ -95,7 +95,7 @@ function writeTree(tree: FileTree, path: string, onSkip: (path: string, kind: st
   });
 }
 
-function writeFile({ mode, size, read }: Extract<FileTree, { kind: 'file' }>, path: string): void {
+function writeFile({ mode, size, read }: Extract<FileTreeNode, { kind: 'file' }>, path: string): void {
   const file = openSync(path, 'wx', (mode & 0o777) | 0o600);
   try {
     for (let offset = 0; offset < size; offset += chunkBytes) writeFileSync(file, read(offset, chunkBytes));

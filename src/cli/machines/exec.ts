@@ -10,7 +10,7 @@ import { optionsOfVisit } from '../exec-words.ts';
 import { allowOnly } from '../options.ts';
 import type { StreamName, Terminal } from '../terminal.ts';
 import { commandOutput } from './command-output.ts';
-import { type MachineRequest, planVisit, type Visit } from './visit.ts';
+import { type MachineRequest, type MachineVisit, planVisit } from './visit.ts';
 
 const flag = '--exec';
 
@@ -48,7 +48,7 @@ function copyRemedy(name: string): string {
   return `--copy ${name}:PATH DESTINATION copies its files`;
 }
 
-function errorOf(outcome: Exclude<ExecOutcome, { type: 'exited' }>, visit: Visit, words: readonly string[]) {
+function errorOf(outcome: Exclude<ExecOutcome, { type: 'exited' }>, visit: MachineVisit, words: readonly string[]) {
   const { name } = visit.node;
   switch (outcome.type) {
     case 'unavailable':
@@ -75,7 +75,10 @@ function errorOf(outcome: Exclude<ExecOutcome, { type: 'exited' }>, visit: Visit
   }
 }
 
-function unavailableError({ state, event }: Extract<ExecOutcome, { type: 'unavailable' }>, visit: Visit): InputError {
+function unavailableError(
+  { state, event }: Extract<ExecOutcome, { type: 'unavailable' }>,
+  visit: MachineVisit,
+): InputError {
   const { node, history, when } = visit;
   const isStart = ({ what }: TraceEntry) => what === 'boot' || what === 'resume';
   const timeOf = ({ atUs, event }: TraceEntry) => `${formatTimestamp(atUs)} (event ${event})`;

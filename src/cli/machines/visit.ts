@@ -39,7 +39,7 @@ export const machineOptions = {
 
 export type MachineRequest = OptionValues<typeof machineOptions> & RunChoice;
 
-export interface Visit {
+export interface MachineVisit {
   readonly options: RunOptions;
   readonly node: Pick<SimNode, 'id' | 'name'>;
   readonly stopPoint: StopPoint;
@@ -60,7 +60,7 @@ interface Target {
 }
 
 /** @throws InputError if the run, the node or the stop point does not exist. */
-export function planVisit(given: string, request: MachineRequest, target: Target, terminal: Terminal): Visit {
+export function planVisit(given: string, request: MachineRequest, target: Target, terminal: Terminal): MachineVisit {
   const opened = openRun(given, request);
   terminal.progress(`${given}  replaying`);
   const history: TraceEntry[] = [];
@@ -68,7 +68,7 @@ export function planVisit(given: string, request: MachineRequest, target: Target
     const { what } = entry;
     if (eventKinds[what].endsProcess || ['boot', 'exit-reason', 'pause', 'resume'].includes(what)) history.push(entry);
   };
-  let found: Visit['node'] | undefined;
+  let found: MachineVisit['node'] | undefined;
   const onStart = ({ simulator }: LiveRun) => {
     const node = findNode(simulator, target);
     found = { id: node.id, name: node.name };

@@ -4,7 +4,7 @@ import type { Page } from 'playwright-core';
 import type { Subscription } from '../user/index.ts';
 import type { PageDefinition } from './definition.ts';
 import { loadMs, RoomList } from './room-list.ts';
-import type { Entry } from './sightings.ts';
+import type { ShownEntry } from './sightings.ts';
 import { reportFailure } from './simulation.ts';
 import type { Tabs } from './tabs.ts';
 
@@ -34,7 +34,7 @@ export class ListReporter {
     this.#deliver = deliver;
   }
 
-  show(entries: readonly Entry[]): void {
+  show(entries: readonly ShownEntry[]): void {
     this.#list.show(entries);
     this.report();
   }

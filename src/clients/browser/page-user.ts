@@ -7,7 +7,7 @@ import { type Subscription, user } from '../user/index.ts';
 import { Alarm } from './alarm.ts';
 import type { PageDefinition, Visit } from './definition.ts';
 import { ListReporter } from './list-reporter.ts';
-import { RoomOpener, type TabAction } from './room-opener.ts';
+import { RoomOpener, type TabCommand } from './room-opener.ts';
 import { invalidSelectorIn } from './selectors.ts';
 import { listen, report, reportFailure } from './simulation.ts';
 import { Tabs } from './tabs.ts';
@@ -25,7 +25,7 @@ export class PageUser {
   readonly #alarm = new Alarm();
   readonly #list: ListReporter;
   readonly #opener: RoomOpener;
-  readonly #actions: TabAction[] = [];
+  readonly #actions: TabCommand[] = [];
   #isHalted = false;
 
   constructor(definition: PageDefinition, visit: Visit, isReader: boolean, tracing: Tracing) {
@@ -72,7 +72,7 @@ export class PageUser {
   /** Reports the list, and performs tutti's requests, for the rest of the process. */
   async follow({ deliver }: Subscription<unknown>): Promise<never> {
     this.#list.follow(deliver);
-    listen('tab', ({ action }: { action: TabAction }) => {
+    listen('tab', ({ action }: { action: TabCommand }) => {
       this.#actions.push(action);
       this.#alarm.wake();
     });

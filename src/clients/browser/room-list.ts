@@ -7,7 +7,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import type { Page } from 'playwright-core';
 import type { PageDefinition } from './definition.ts';
 import { joinWindow } from './scrollback.ts';
-import type { Entry } from './sightings.ts';
+import type { ShownEntry } from './sightings.ts';
 import type { Tabs } from './tabs.ts';
 import { keyOfRow } from './texts.ts';
 
@@ -16,7 +16,7 @@ export const renderMs = 100;
 export const loadMs = 500;
 
 export class RoomList {
-  entries: readonly Entry[] = [];
+  entries: readonly ShownEntry[] = [];
   readonly #older: PageDefinition['older'];
   readonly #isReader: boolean;
   /** Set once `older` has found nothing above the oldest message. The key is undefined for a room without messages. */
@@ -49,7 +49,7 @@ export class RoomList {
     return list;
   }
 
-  show(window: readonly Entry[]): void {
+  show(window: readonly ShownEntry[]): void {
     const joined = this.#isScrollingBack ? joinWindow(this.entries, window) : window;
     this.#hasGap = joined === undefined;
     this.entries = joined ?? this.entries;

@@ -6,11 +6,11 @@
 import { RateLimited, user } from '../user/index.ts';
 import type { PageDefinition, Visit } from './definition.ts';
 import type { ListReporter } from './list-reporter.ts';
-import type { Entry } from './sightings.ts';
+import type { ShownEntry } from './sightings.ts';
 import { report, reportFailure } from './simulation.ts';
 import type { Tabs } from './tabs.ts';
 
-export type TabAction = 'reload' | 'open' | 'close' | 'hide' | 'show' | 'quit' | 'launch';
+export type TabCommand = 'reload' | 'open' | 'close' | 'hide' | 'show' | 'quit' | 'launch';
 
 /** The bounds of the delay before the user tries again to open the room. The delay doubles after each failure. */
 const retryMs = { min: 1_000, max: 4_000 };
@@ -27,7 +27,7 @@ interface Opening {
   readonly dueMs: number;
   readonly delayMs: number;
   /** The tab fault to report as injected once the room is open. */
-  readonly action?: TabAction | undefined;
+  readonly action?: TabCommand | undefined;
 }
 
 function firstTry(needs: Opening['needs']): Opening {
@@ -59,7 +59,7 @@ export class RoomOpener {
     return this.#hasQuit;
   }
 
-  async perform(action: TabAction): Promise<void> {
+  async perform(action: TabCommand): Promise<void> {
     this.#hasQuit = action === 'quit';
     switch (action) {
       case 'open':
@@ -124,7 +124,7 @@ export class RoomOpener {
     this.#opening ??= { ...firstTry('room'), dueMs: performance.now() + closedRoomWaitMs };
   }
 
-  onList(entries: readonly Entry[]): void {
+  onList(entries: readonly ShownEntry[]): void {
     if (this.#opening?.needs === 'room' && entries.length > 0) this.#opening = undefined;
   }
 }

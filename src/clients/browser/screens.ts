@@ -6,7 +6,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import type { CDPSession, Page } from 'playwright-core';
 import type { PageUser } from './page-user.ts';
 import { renderMs } from './room-list.ts';
-import type { Box, Row } from './sightings.ts';
+import type { ShownRow, ViewportBox } from './sightings.ts';
 import { listen, reasonOf, report } from './simulation.ts';
 import type { Tabs } from './tabs.ts';
 import { indexOfId, keyOfRow } from './texts.ts';
@@ -107,16 +107,16 @@ async function findMessages(tabs: Tabs, page: Page, wanted: readonly WantedMessa
   return Promise.all(sightings);
 }
 
-function hasId({ text }: Row, id: string): boolean {
+function hasId({ text }: ShownRow, id: string): boolean {
   return indexOfId(text, id) >= 0;
 }
 
-function indexOfRowAbove(rows: readonly Row[], { older }: WantedMessage): number {
+function indexOfRowAbove(rows: readonly ShownRow[], { older }: WantedMessage): number {
   return rows.findLastIndex((row) => older.some((id) => hasId(row, id)));
 }
 
 /** A line between the neighbours of a missing message. Undefined if the list does not reach back to its place. */
-function gapOf(rows: readonly Row[], message: WantedMessage): Box | undefined {
+function gapOf(rows: readonly ShownRow[], message: WantedMessage): ViewportBox | undefined {
   const index = indexOfRowAbove(rows, message);
   const above = rows[index]?.box;
   const below = rows[index + 1]?.box;

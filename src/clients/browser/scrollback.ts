@@ -2,14 +2,17 @@
  * The list of a reader who scrolls back through a room. A virtualized list drops its newer rows on the way, so each
  * window of rows is joined to those that came before.
  */
-import type { Entry } from './sightings.ts';
+import type { ShownEntry } from './sightings.ts';
 import { keyOfRow } from './texts.ts';
 
 /**
  * Merges the rows in the DOM (`window`) into the rows seen so far (`list`). Both are oldest first. Returns undefined if
  * they do not overlap, because unseen rows may then lie between them.
  */
-export function joinWindow(list: readonly Entry[], window: readonly Entry[]): readonly Entry[] | undefined {
+export function joinWindow(
+  list: readonly ShownEntry[],
+  window: readonly ShownEntry[],
+): readonly ShownEntry[] | undefined {
   const known = list.filter(isMessage);
   const rows = window.filter(isMessage);
   const knownKeys = known.map(({ text }) => keyOfRow(text));
@@ -38,6 +41,6 @@ function longestOverlap(known: readonly unknown[], window: readonly unknown[]) {
   return longest;
 }
 
-function isMessage({ text }: Entry): boolean {
+function isMessage({ text }: ShownEntry): boolean {
   return keyOfRow(text) !== undefined;
 }

@@ -1,13 +1,13 @@
 /** The data that passes between `dom/watcher.ts` in the page and the library in Node. */
 
-export interface Entry {
+export interface ShownEntry {
   readonly text: string;
   readonly pending: boolean;
 }
 
 /** The list of one frame, from top to bottom. */
-export interface Sighting {
-  readonly entries: readonly Entry[];
+export interface ListSighting {
+  readonly entries: readonly ShownEntry[];
   /** True if the list is longer than its scroll container. */
   readonly overflows: boolean;
   /**
@@ -18,21 +18,21 @@ export interface Sighting {
 }
 
 /** In pixels of the viewport. */
-export interface Box {
+export interface ViewportBox {
   readonly x: number;
   readonly y: number;
   readonly width: number;
   readonly height: number;
 }
 
-export interface Row extends Entry {
+export interface ShownRow extends ShownEntry {
   /** The part that is in view. */
-  readonly box: Box;
+  readonly box: ViewportBox;
 }
 
 /** The globals of a watched page. */
 export interface WatchedWindow {
-  tuttiSees(sighting: Sighting): Promise<void>;
+  tuttiSees(sighting: ListSighting): Promise<void>;
   /** Reports the list at the next frame, also if it has not changed. */
   tuttiLook(): void;
   /** Scrolls by most of the container's height: -1 is up, and 1 is down. Returns whether the list has moved. */
@@ -40,7 +40,7 @@ export interface WatchedWindow {
   /** Jumps to an end of the list. After a jump to the top, new messages no longer scroll the list down. */
   tuttiJump(end: 'top' | 'bottom'): void;
   /** Scrolls the row with this index into view, and returns all rows. New messages then no longer scroll the list. */
-  tuttiRows(index: number | undefined): readonly Row[];
+  tuttiRows(index: number | undefined): readonly ShownRow[];
   /** The elements of the list whose text matches the regular expression. */
   tuttiMatches(pattern: string): readonly unknown[];
   /** A selector for an innermost element whose text matches the regular expression. */

@@ -3,7 +3,7 @@ import { readFileSync } from 'node:fs';
 import type { BrowserContext, ConsoleMessage, Frame, Locator, Page } from 'playwright-core';
 import { launchChromium } from './chromium.ts';
 import type { PageDefinition } from './definition.ts';
-import type { Entry, Row, Sighting, WatchedWindow } from './sightings.ts';
+import type { ListSighting, ShownEntry, ShownRow, WatchedWindow } from './sightings.ts';
 import type { Tracing } from './tracing.ts';
 import { hideTab, showTab } from './visibility.ts';
 
@@ -27,7 +27,7 @@ export class Tabs {
   /** The last one is in front. */
   #pages: Page[] = [];
   /** The frames of the tab in front that show messages. */
-  readonly #sightings = new Map<Frame, Sighting>();
+  readonly #sightings = new Map<Frame, ListSighting>();
   readonly #crashed = new WeakSet<Page>();
   #isHidden = false;
 
@@ -55,7 +55,7 @@ export class Tabs {
     return this.#isHidden;
   }
 
-  get entries(): readonly Entry[] {
+  get entries(): readonly ShownEntry[] {
     return [...this.#sightings.values()].flatMap(({ entries }) => entries);
   }
 
@@ -73,7 +73,7 @@ export class Tabs {
   }
 
   /** The list at this moment, with boxes in the tab's viewport. The row with `index` first comes into view. */
-  async rows(page: Page, index?: number): Promise<readonly Row[]> {
+  async rows(page: Page, index?: number): Promise<readonly ShownRow[]> {
     const frame = this.#listFrame(page);
     const rows = await frame.evaluate((nth) => (globalThis as Partial<WatchedWindow>).tuttiRows?.(nth) ?? [], index);
     const origin = frame === page.mainFrame() ? undefined : await (await frame.frameElement()).boundingBox();
@@ -174,7 +174,7 @@ export class Tabs {
     this.#onDocument();
   }
 
-  #onSighting(page: Page, frame: Frame, sighting: Sighting): void {
+  #onSighting(page: Page, frame: Frame, sighting: ListSighting): void {
     if (page !== this.front) return;
     if (sighting.change === 'document' && frame === page.mainFrame()) {
       this.#onDocument();

@@ -6,11 +6,11 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { Page } from 'playwright-core';
 import { Rejected, user } from '../user/index.ts';
-import { Acknowledgements, type DeletedMessage, type Expectation, isGone, isSettled } from './acknowledgements.ts';
+import { Acknowledgements, type DeletedMessage, isGone, isSettled, type ListCondition } from './acknowledgements.ts';
 import type { Alarm } from './alarm.ts';
 import type { PageDefinition, TypedMessage } from './definition.ts';
 import { whyUnacknowledged } from './selectors.ts';
-import type { Entry } from './sightings.ts';
+import type { ShownEntry } from './sightings.ts';
 import { reportFailure } from './simulation.ts';
 import { stepLimitMs, type Tabs } from './tabs.ts';
 import { idOf } from './texts.ts';
@@ -69,7 +69,7 @@ export class Typist {
     });
   }
 
-  onList(entries: readonly Entry[]): void {
+  onList(entries: readonly ShownEntry[]): void {
     this.#acknowledgements.onList(entries);
   }
 
@@ -117,13 +117,13 @@ export class Typist {
    * Resolves once the page shows the result of the step. Lists of later documents do not count, because a new document
    * starts with an empty list, which would look like a successful deletion.
    */
-  #change(step: (page: Page) => Promise<Expectation>): Promise<void> {
+  #change(step: (page: Page) => Promise<ListCondition>): Promise<void> {
     return new Promise((resolve, reject) => {
       this.#type(async (page) => {
         const { signal } = this.#document;
         try {
           const isDone = await step(page);
-          const expectation: Expectation = (entries) => !signal.aborted && isDone(entries);
+          const expectation: ListCondition = (entries) => !signal.aborted && isDone(entries);
           void this.#expect(expectation).then(resolve);
           void sleep(stepLimitMs).then(() => {
             this.#acknowledgements.giveUp(expectation);
@@ -138,7 +138,7 @@ export class Typist {
     });
   }
 
-  async #expect(expectation: Expectation): Promise<void> {
+  async #expect(expectation: ListCondition): Promise<void> {
     const dueMs = performance.now() + patienceMs;
     this.#dueMs = dueMs;
     await this.#acknowledgements.expect(expectation, this.#tabs.entries);

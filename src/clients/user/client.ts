@@ -5,11 +5,11 @@
 
 import { type ClientDefinition, changeKinds, type Incoming, minDelayMs, Rejected } from './definition.ts';
 import { textOf } from './error-text.ts';
-import { Handler } from './handler.ts';
+import { HandlerFault } from './handler.ts';
 import { RateLimited } from './rate-limited.ts';
 import type { UserListener, UserRequests } from './requests.ts';
 import {
-  type Change,
+  type ChangeRequest,
   establish,
   GivenUp,
   isChange,
@@ -54,14 +54,14 @@ export class Client<Connection, Cursor> {
   readonly #definition: ClientDefinition<Connection, Cursor>;
   readonly #assignment: Assignment;
   readonly #channel: UserChannel;
-  readonly #handler: Handler;
+  readonly #handler: HandlerFault;
   readonly #setup: unknown;
   /** False if the user's own code handles reconnects. */
   readonly #reconnects: boolean;
   readonly #maxDelayMs: number;
   readonly #rooms: Set<string>;
   readonly #cursors = new Map<string, Cursor>();
-  readonly #outbox: (Outgoing | Change)[] = [];
+  readonly #outbox: (Outgoing | ChangeRequest)[] = [];
   readonly #commands: UserRequests['command'][] = [];
   /** Defined during the fault `slow-handler`. Each function reports one delivery that the fault has delayed. */
   #held: (() => void)[] | undefined;
@@ -83,7 +83,7 @@ export class Client<Connection, Cursor> {
     this.#definition = definition;
     this.#assignment = assignment;
     this.#channel = channel;
-    this.#handler = new Handler(channel);
+    this.#handler = new HandlerFault(channel);
     this.#setup = setup;
     this.#reconnects = definition.reconnect ?? true;
     this.#maxDelayMs = definition.maxReconnectDelayMs ?? defaultMaxDelayMs;
@@ -300,7 +300,12 @@ export class Client<Connection, Cursor> {
   }
 
   /** Calls the user's `send`, `edit`, `delete` or `kick`. The promise settles with the service's answer. */
-  #ask(session: Session, connection: Connection, kind: 'send' | Change['kind'], target: object): Promise<unknown> {
+  #ask(
+    session: Session,
+    connection: Connection,
+    kind: 'send' | ChangeRequest['kind'],
+    target: object,
+  ): Promise<unknown> {
     return new Promise((resolve) => {
       const answer = this.#definition[kind]?.(connection, { ...target, signal: session.closing.signal } as never);
       if (!hasMethod(answer, 'then'))
@@ -309,7 +314,7 @@ export class Client<Connection, Cursor> {
     });
   }
 
-  async #change(session: Session, connection: Connection, { kind, change, target }: Change): Promise<void> {
+  async #change(session: Session, connection: Connection, { kind, change, target }: ChangeRequest): Promise<void> {
     try {
       await this.#inTime(this.#ask(session, connection, kind, target), session);
       this.#delayMs = minDelayMs;

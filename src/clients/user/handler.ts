@@ -36,7 +36,7 @@ class Delivery extends Promise<undefined> {
  * So the delivery rejects if the promise of the previous one was used, and throws otherwise. Another line of the client
  * may treat its promise differently, so an exception waits for a second call from the same line.
  */
-export class Handler {
+export class HandlerFault {
   readonly #channel: UserChannel;
   #previous: Delivery | undefined;
   #previousCallers: Callers = {};

@@ -36,7 +36,7 @@ export interface Outgoing {
   wasTried: boolean;
 }
 
-export interface Change {
+export interface ChangeRequest {
   readonly kind: (typeof changeKinds)[number];
   /** The number by which tutti matches the report `changed` to its request. */
   readonly change: number;
@@ -57,7 +57,7 @@ export function markFailed(sends: readonly Send[], nowMs: number): void {
   for (const send of sends) send.failedMs ??= nowMs;
 }
 
-export function isChange(entry: Outgoing | Change | undefined): entry is Change {
+export function isChange(entry: Outgoing | ChangeRequest | undefined): entry is ChangeRequest {
   return entry !== undefined && 'change' in entry;
 }
 

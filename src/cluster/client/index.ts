@@ -12,7 +12,7 @@ import {
   type Process,
   type Protocol,
 } from '../../contract/index.ts';
-import { Client } from '../../protocols/raft-chat/client/client.ts';
+import { RaftChatClient } from '../../protocols/raft-chat/client/client.ts';
 import { correctRules } from '../../protocols/raft-chat/state/rules.ts';
 import type { Settings } from '../../protocols/raft-chat/state/settings.ts';
 import { codec as roomsCodec } from '../../protocols/raft-chat/wire/codec.ts';
@@ -269,7 +269,7 @@ function boot(host: Host<AnyPacket>, welcome: Welcome, { protocol, after = {} }:
     settings.requestsPerPacket,
     Math.floor(maxFrameBytes / (maxTextBytes + overheadBytes)),
   );
-  return new Client(host, {
+  return new RaftChatClient(host, {
     rules: correctRules,
     settings: { ...settings, requestsPerPacket },
     rooms: topology.rooms,

@@ -7,12 +7,12 @@ import type { MessageId, NodeId } from '../../contract/index.ts';
 import { isObservation, operationOf } from '../../simulator/index.ts';
 import type { HopGraph, MessagePath } from '../graph/hop-graph.ts';
 import { isUnreadState } from '../graph/states.ts';
-import type { Subject } from '../subject.ts';
-import { type History, historyOf, type Presence, presenceOf } from './history.ts';
+import type { FindingSubject } from '../subject.ts';
+import { historyOf, type Presence, presenceOf, type TransitionHistory } from './history.ts';
 
 export interface Conflict {
   /** One for each replica, peer or server beside peers that has a `state()`. */
-  readonly histories: readonly History[];
+  readonly histories: readonly TransitionHistory[];
   /** Two messages that compete for a position, one message that is lost, or none if two leaders compete. */
   readonly rivals: readonly Rival[];
   /** The trace entry at which the conflict is complete. A symptom may come much later. */
@@ -33,7 +33,7 @@ export interface Commit {
   readonly position: number;
 }
 
-export function conflictOf(subject: Subject): Conflict | undefined {
+export function conflictOf(subject: FindingSubject): Conflict | undefined {
   const { graph, finding, endIndex } = subject;
   const peers = graph.trace.hasTotalOrder || finding.check === 'two-leaders' ? graph.peers : [];
   if (peers.length === 0 && graph.trace.nodes.every((node) => node?.shard === undefined)) return undefined;
@@ -78,7 +78,7 @@ function replicasBeside({ trace }: HopGraph, nodes: readonly NodeId[]): readonly
  * Returns the commits in the finding's room. Deliveries count only if no replica reports `applied`. Peers report no
  * positions, so their messages are counted, except those that a peer delivers again after a restart.
  */
-function commitsOf({ graph, finding, path: named, endIndex }: Subject): readonly Commit[] {
+function commitsOf({ graph, finding, path: named, endIndex }: FindingSubject): readonly Commit[] {
   const report = graph.entries.some((entry) => isObservation(entry, 'applied')) ? 'applied' : 'delivered';
   const countable = graph.trace.firstEvent === 0 && graph.trace.hasTotalOrder ? graph.peers : [];
   const delivered = new Map(countable.map((peer) => [peer, new Set<MessageId>()]));
@@ -100,7 +100,7 @@ function commitsOf({ graph, finding, path: named, endIndex }: Subject): readonly
  * Returns the first two commits of different messages at one position. Peers whose orders have forked may fail in any
  * way later. For replicas, the finding must name one of the two messages.
  */
-export function disputeOf(subject: Subject): readonly [Commit, Commit] | undefined {
+export function disputeOf(subject: FindingSubject): readonly [Commit, Commit] | undefined {
   const { graph, finding } = subject;
   const firstAt = new Map<number, Commit>();
   for (const commit of commitsOf(subject)) {
@@ -113,7 +113,7 @@ export function disputeOf(subject: Subject): readonly [Commit, Commit] | undefin
 }
 
 /** Returns the messages of a finding that can be a conflict although no position has two messages. */
-function namedRivalsOf({ graph, finding, path }: Subject): readonly MessagePath[] | undefined {
+function namedRivalsOf({ graph, finding, path }: FindingSubject): readonly MessagePath[] | undefined {
   const { check, kind, related = '' } = finding;
   if (check === 'two-leaders') return [];
   if (kind === 'lost' || check === 'unapplied') return path && [path];

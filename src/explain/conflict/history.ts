@@ -17,10 +17,10 @@ export interface Transition {
   readonly crash?: Transition | undefined;
 }
 
-export type History = readonly Transition[];
+export type TransitionHistory = readonly Transition[];
 
 /** Begins after the last gap in the node's states. `room` selects one of the states of a node that runs a peer for each of several rooms. */
-export function historyOf(graph: HopGraph, node: NodeId, endIndex: number, room?: RoomId): History {
+export function historyOf(graph: HopGraph, node: NodeId, endIndex: number, room?: RoomId): TransitionHistory {
   const history: Transition[] = [];
   const indices = graph.indicesOf(node, 0, endIndex);
   const gap = indices.findLastIndex((index) => isUnreadState(graph.at(index)));
@@ -92,11 +92,11 @@ export function isInterruption(entry: TraceEntry): boolean {
 
 /** The transitions at which a message enters the states of replicas, and at which they lose it, in trace order. */
 export interface Presence {
-  readonly gains: History;
-  readonly losses: History;
+  readonly gains: TransitionHistory;
+  readonly losses: TransitionHistory;
 }
 
-export function presenceOf(graph: HopGraph, histories: readonly History[], path: MessagePath): Presence {
+export function presenceOf(graph: HopGraph, histories: readonly TransitionHistory[], path: MessagePath): Presence {
   const gains: Transition[] = [];
   const losses: Transition[] = [];
   for (const history of histories) {

@@ -7,7 +7,7 @@ import { isObservation, packetOf } from '../../simulator/index.ts';
 import type { HopGraph } from '../graph/hop-graph.ts';
 import { stateChanges } from '../trace/state-changes.ts';
 import type { Conflict } from './conflict.ts';
-import { byIndex, type History, handlerOf, isInterruption, isLate, originOf, sendOf } from './history.ts';
+import { byIndex, handlerOf, isInterruption, isLate, originOf, sendOf, type TransitionHistory } from './history.ts';
 
 const maxRows = 16;
 /** Of one rule, so that many elections leave room for a restart. */
@@ -55,18 +55,18 @@ function byPriority(events: ReplicaEvents, { rivals, lastIndex }: Conflict): rea
   ];
 }
 
-function indicesOf(transitions: History): readonly number[] {
+function indicesOf(transitions: TransitionHistory): readonly number[] {
   return transitions.map(({ index }) => index);
 }
 
 /** Queries about the replicas, up to the end of the conflict. They take and return trace indices. */
 class ReplicaEvents {
   readonly elections: readonly number[];
-  readonly restarts: History;
+  readonly restarts: TransitionHistory;
   /** The changes of state that each rare kind of packet has caused, with the rarest kind first. */
-  readonly rare: readonly History[];
+  readonly rare: readonly TransitionHistory[];
   readonly #graph: HopGraph;
-  readonly #transitions: History;
+  readonly #transitions: TransitionHistory;
 
   constructor(graph: HopGraph, { histories, lastIndex }: Conflict) {
     this.#graph = graph;
@@ -86,13 +86,13 @@ class ReplicaEvents {
   }
 
   /** Those of the transitions that are at the entry's node, up to the entry's event. */
-  atNodeOf(transitions: History, index: number): readonly number[] {
+  atNodeOf(transitions: TransitionHistory, index: number): readonly number[] {
     const { node, event } = this.#graph.at(index);
     const endIndex = this.#graph.endOf(event);
     return indicesOf(transitions.filter((each) => each.node === node && each.index < endIndex));
   }
 
-  lastOf(transitions: History, index: number): readonly number[] {
+  lastOf(transitions: TransitionHistory, index: number): readonly number[] {
     return this.atNodeOf(transitions, index).slice(-1);
   }
 
@@ -147,7 +147,7 @@ class ReplicaEvents {
   }
 }
 
-function rareChangesOf(graph: HopGraph, transitions: History): readonly History[] {
+function rareChangesOf(graph: HopGraph, transitions: TransitionHistory): readonly TransitionHistory[] {
   const kinds = graph.entries.flatMap(({ what, detail }) => (what === 'receive' ? detail.kind : []));
   const counts = new Map(groupBy(kinds, (kind) => kind).map((same) => [same[0], same.length]));
   const changes = transitions.flatMap((transition) => {

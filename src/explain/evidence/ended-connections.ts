@@ -8,7 +8,7 @@ import { stepOf } from '../rows/lines.ts';
 import { contrast, shapeOf } from '../trace/contrast.ts';
 import { formatTime } from '../trace/describe.ts';
 import { commandsOf } from '../trace/transfer-text.ts';
-import { type Scope, Tier } from './scope.ts';
+import { RowTier, type Scope } from './scope.ts';
 import { tierOfLink } from './traffic.ts';
 
 interface Command {
@@ -36,7 +36,7 @@ export function endedConnectionsOf(scope: Scope): readonly EndedConnection[] {
     const tier = tierOfLink(scope, opener, acceptor, Math.max(openIndex, scope.path?.sentIndex ?? 0));
     if (tier === undefined || graph.isFreshClient(opener) || isRoutine(graph, connection)) return [];
     const end = endOf(graph, connection, endIndex);
-    if (end === undefined || (tier !== Tier.near && !end.isUnseen && graph.isClient(opener))) return [];
+    if (end === undefined || (tier !== RowTier.near && !end.isUnseen && graph.isClient(opener))) return [];
     return { ...connection, endIndex: end.index, isUnseen: end.isUnseen, commands: commandsOn(scope, connection) };
   });
 }

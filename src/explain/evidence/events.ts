@@ -11,11 +11,11 @@ import { describeUnusual, type Line, linesAt } from '../rows/lines.ts';
 import { isAcknowledged } from '../subject.ts';
 import { shapeOf } from '../trace/contrast.ts';
 import { promptUs } from '../trace/transfer-text.ts';
-import { type Candidate, candidates, linesWhere, type Scope, Tier, withCount } from './scope.ts';
+import { type CandidateRows, candidates, linesWhere, RowTier, type Scope, withCount } from './scope.ts';
 import { screenLines } from './screens.ts';
 
 /** The changes of members and of the followed messages, with their outcomes, and what clients have shown of them. */
-export function requestsOf(scope: Scope): readonly Candidate[] {
+export function requestsOf(scope: Scope): readonly CandidateRows[] {
   const { graph, finding, followed, nodes, endIndex } = scope;
   const ids = [...new Set([...followed, finding.messageId ?? ''])];
   const changes = ids.flatMap((id) =>
@@ -39,8 +39,8 @@ export function requestsOf(scope: Scope): readonly Candidate[] {
   });
   const ofMessages = linesAt(...[...changes, ...deliveries].map(({ index }) => index), ...outcomes);
   return [
-    ...candidates(Tier.message, [...ofLists, ...ofMessages, ...operations('join', 'leave', 'kick')]),
-    ...candidates(Tier.near, ofOthers),
+    ...candidates(RowTier.message, [...ofLists, ...ofMessages, ...operations('join', 'leave', 'kick')]),
+    ...candidates(RowTier.near, ofOthers),
   ];
 }
 
@@ -56,7 +56,7 @@ function isAnswerShown({ graph }: Scope, id: MessageId): boolean {
 const maxReports = 4;
 
 /** The changes of leader, the rare events that a protocol reports, and the preemptions of threads. */
-export function rareEventsOf(scope: Scope): readonly Candidate[] {
+export function rareEventsOf(scope: Scope): readonly CandidateRows[] {
   const { graph, nodes, startIndex } = scope;
   const matters = (node: NodeId) => nodes.includes(node) || !graph.isClient(node);
   const last = (test: (entry: TraceEntry) => boolean) => linesWhere(scope, test).slice(-maxReports);
@@ -66,8 +66,8 @@ export function rareEventsOf(scope: Scope): readonly Candidate[] {
   });
   const kindOf = ({ index }: Line) => shapeOf(JSON.stringify([graph.at(index).name, graph.at(index).detail]));
   const preemptions = linesWhere(scope, ({ what }, index) => what === 'preemption' && index > startIndex);
-  const ofThreads = preemptions.length === 0 ? [] : candidates(Tier.far, [withCount(scope, preemptions)]);
-  const ofProtocol = candidates(Tier.near, [
+  const ofThreads = preemptions.length === 0 ? [] : candidates(RowTier.far, [withCount(scope, preemptions)]);
+  const ofProtocol = candidates(RowTier.near, [
     ...last(({ name }) => name === 'becameLeader'),
     ...last(({ what, node }) => what === 'detection' && matters(node)),
     ...groupBy(reports, kindOf).map((same) => withCount(scope, same)),
@@ -76,18 +76,18 @@ export function rareEventsOf(scope: Scope): readonly Candidate[] {
 }
 
 /** The first event in which each server or peer has dropped the message from its state, with that change. */
-export function stateDropsIn({ graph, path, endIndex }: Scope): readonly Candidate[] {
+export function stateDropsIn({ graph, path, endIndex }: Scope): readonly CandidateRows[] {
   if (path === undefined) return [];
   const readers = [...new Set(path.hops.map(({ to }) => to))].filter((node) => !graph.isOnlyClient(node));
   return readers.flatMap((node) => {
     const [index] = stateDropsOf(graph, path, node, endIndex);
     if (index === undefined) return [];
-    return { tier: Tier.near, lines: linesAt(triggerOf(graph, graph.at(index).event), index) };
+    return { tier: RowTier.near, lines: linesAt(triggerOf(graph, graph.at(index).event), index) };
   });
 }
 
 /** The last input of each process that has exited by itself, and the events that led to a violation inside a node. */
-export function triggersOf(scope: Scope): readonly Candidate[] {
+export function triggersOf(scope: Scope): readonly CandidateRows[] {
   const { graph, finding, path, target, endIndex } = scope;
   const exits = linesWhere(scope, (entry, index) => isExit(entry) && beginsFault(graph, entry, index));
   const inputs = groupBy(exits, ({ index }) => graph.at(index).node).flatMap(([{ index }]) => {
@@ -103,7 +103,7 @@ export function triggersOf(scope: Scope): readonly Candidate[] {
   const isOffPath = path === undefined || !graph.isClient(target) || finding.kind === 'not-durable';
   const isInNode = finding.kind !== 'stuck' && isOffPath;
   const chain = isInNode && endIndex > 0 ? causesOf(scope, finding.event, path === undefined ? maxReports : 1) : [];
-  return candidates(Tier.message, [...inputs, ...chain, ...activityOf(scope)]);
+  return candidates(RowTier.message, [...inputs, ...chain, ...activityOf(scope)]);
 }
 
 /** The packets of a node that does not become idle, in the event of the finding, and its recent write to a file. */

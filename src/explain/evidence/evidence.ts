@@ -10,7 +10,7 @@ import { endOfFault, isExit } from '../rows/faults.ts';
 import { type Line, linesAt, stepOf } from '../rows/lines.ts';
 import { describeWrites } from '../rows/writes.ts';
 import { tableOf } from '../state-table.ts';
-import { type Subject, violatingIndexOf } from '../subject.ts';
+import { type FindingSubject, violatingIndexOf } from '../subject.ts';
 import { alterationLines } from './alteration.ts';
 import { custodyOf, storageLinesOf } from './custody.ts';
 import { connectionNotesOf, endedConnectionsOf } from './ended-connections.ts';
@@ -20,9 +20,9 @@ import { recordedCauseOf } from './fix.ts';
 import { pathTableOf } from './path-table.ts';
 import { forkPaths, isAboutChange, type Paths, pathsOf, stepsIn } from './paths.ts';
 import { printedLinesOf } from './printed.ts';
-import { headingOf, heldLineOf, inColumns, type Race, raceOf } from './race.ts';
+import { headingOf, heldLineOf, inColumns, type ObservedRace, raceOf } from './race.ts';
 import { isDuringRace, raceCandidatesOf } from './race-rows.ts';
-import { type Candidate, type Scope, scopeOf, Tier } from './scope.ts';
+import { type CandidateRows, RowTier, type Scope, scopeOf } from './scope.ts';
 import { screenLines } from './screens.ts';
 import { sentencesOf } from './sentences.ts';
 import { connectionEventsOf, exchangesOf, mentionsAfterFocus, mentionsOf } from './traffic.ts';
@@ -31,8 +31,8 @@ import { connectionEventsOf, exchangesOf, mentionsAfterFocus, mentionsOf } from 
 const maxCandidates = 80;
 
 /** The places of each tier in the order of ranks. */
-function rankOf(tier: Tier, nth = 0): number {
-  return tier === Tier.path ? 0 : tier * maxCandidates + nth;
+function rankOf(tier: RowTier, nth = 0): number {
+  return tier === RowTier.path ? 0 : tier * maxCandidates + nth;
 }
 
 /** The first rows of a state table show the conflict, and the others show how it came about. */
@@ -40,7 +40,7 @@ const mainTableRows = 8;
 
 const noPaths: Paths = { columns: undefined, rows: [] };
 
-export function evidenceOf(subject: Subject): {
+export function evidenceOf(subject: FindingSubject): {
   readonly evidence: Evidence;
   readonly timeline: readonly TimelineStep[];
 } {
@@ -75,7 +75,7 @@ export function evidenceOf(subject: Subject): {
     ofMessage !== undefined &&
     (hasStates || !(isAboutChange(ofMessage) || ['out-of-order', 'altered'].includes(finding.kind ?? '')));
   // A state table with two rivals shows where they enter and leave.
-  const tierOfCustody = hasStates && dispute !== undefined ? Tier.near : Tier.decisive;
+  const tierOfCustody = hasStates && dispute !== undefined ? RowTier.near : RowTier.decisive;
   // The clients of a race end their connections on purpose. But a fix refers to its note.
   const notes = race && cause?.fix === undefined ? [] : connectionNotesOf(scope, ended);
   const tagged = [
@@ -89,9 +89,9 @@ export function evidenceOf(subject: Subject): {
     ...(race && { race: headingOf(graph, race) }),
     steps: race ? inColumns(race, tagged) : tagged,
     custody: (hasCustody ? custodyOf(ofMessage, scope.nodes) : []).map(({ isNotable, ...line }, nth) => {
-      return { ...line, rank: rankOf(isNotable ? tierOfCustody : Tier.far, nth) };
+      return { ...line, rank: rankOf(isNotable ? tierOfCustody : RowTier.far, nth) };
     }),
-    connections: notes.map((note, nth) => ({ ...note, rank: rankOf(Tier.message, nth) })),
+    connections: notes.map((note, nth) => ({ ...note, rank: rankOf(RowTier.message, nth) })),
     stateTable: conflict && tableOf(graph, conflict, ranksOfTableRow),
     codeFrame: source && codeFrameOf(graph.trace, source),
     fix: cause?.fix,
@@ -109,19 +109,19 @@ function focusOf({ rivals, lastIndex }: Conflict): number {
 
 /** The row of the violation has the whole state, and the next most important row is the one that it contradicts. */
 function ranksOfTableRow(nth: number): Pick<StateRow, 'rank' | 'rankOfCells'> {
-  if (nth === 0) return { rank: rankOf(Tier.path), rankOfCells: rankOf(Tier.path) };
-  const rank = nth < mainTableRows ? rankOf(Tier.message) - mainTableRows + nth : rankOf(Tier.message, nth);
-  return { rank, rankOfCells: nth === 1 ? rank : rankOf(Tier.near, nth) };
+  if (nth === 0) return { rank: rankOf(RowTier.path), rankOfCells: rankOf(RowTier.path) };
+  const rank = nth < mainTableRows ? rankOf(RowTier.message) - mainTableRows + nth : rankOf(RowTier.message, nth);
+  return { rank, rankOfCells: nth === 1 ? rank : rankOf(RowTier.near, nth) };
 }
 
-function pathsToShow(subject: Subject, dispute: ReturnType<typeof disputeOf>): Paths {
+function pathsToShow(subject: FindingSubject, dispute: ReturnType<typeof disputeOf>): Paths {
   const { graph, path } = subject;
   if (dispute !== undefined) return forkPaths(graph, dispute);
   return path === undefined ? noPaths : pathsOf({ ...subject, path });
 }
 
 /** A state table shows the packets that matter, so it replaces the paths and the traffic. */
-function candidatesOf(scope: Scope, paths: Paths, hasStates: boolean): readonly Candidate[] {
+function candidatesOf(scope: Scope, paths: Paths, hasStates: boolean): readonly CandidateRows[] {
   const { graph, finding, path, shown, isMissing } = scope;
   const hasLateCopy = isAboutLateCopy(finding);
   const violatingIndex = violatingIndexOf(scope);
@@ -136,9 +136,9 @@ function candidatesOf(scope: Scope, paths: Paths, hasStates: boolean): readonly 
   ];
   const traffic =
     hasStates || hasLateCopy ? [] : [triggersOf, stateDropsIn, rareEventsOf, connectionEventsOf, exchangesOf];
-  const candidates: Candidate[] = [
-    { tier: Tier.path, lines: always },
-    { tier: hasStates ? Tier.near : Tier.decisive, lines: storage },
+  const candidates: CandidateRows[] = [
+    { tier: RowTier.path, lines: always },
+    { tier: hasStates ? RowTier.near : RowTier.decisive, lines: storage },
     ...[faultsOf, holdsOf, printedLinesOf, requestsOf, ...traffic].flatMap((select) => select(scope)),
     ...(hasStates ? mentionsAfterFocus(scope) : mentionsOf(scope)),
   ];
@@ -150,16 +150,16 @@ function candidatesOf(scope: Scope, paths: Paths, hasStates: boolean): readonly 
 }
 
 /** A row of the table that says `never` quotes nothing. So the writes of the earlier message get rows of their own. */
-function controlWritesOf({ graph }: Scope, { rows }: Paths): readonly Candidate[] {
+function controlWritesOf({ graph }: Scope, { rows }: Paths): readonly CandidateRows[] {
   return rows.flatMap(({ left, absence }) => {
     if (absence === undefined || left?.hop === undefined) return [];
     const text = describeWrites(graph, [left.hop], [left.path.id]);
-    return text === left.path.id ? [] : { tier: Tier.near, lines: [{ index: left.index, text }] };
+    return text === left.path.id ? [] : { tier: RowTier.near, lines: [{ index: left.index, text }] };
   });
 }
 
 /** The two operations replace the table of two paths and the traffic. A full block keeps the rows nearest to the hold. */
-function raceStepsOf(scope: Scope, paths: Paths, race: Race): readonly RankedStep[] {
+function raceStepsOf(scope: Scope, paths: Paths, race: ObservedRace): readonly RankedStep[] {
   const { graph, followed } = scope;
   const violatingIndex = violatingIndexOf(scope);
   const ofPaths = stepsIn(paths).filter(
@@ -171,13 +171,13 @@ function raceStepsOf(scope: Scope, paths: Paths, race: Race): readonly RankedSte
   );
   const lastIndex = Math.min(race.releaseIndex, violatingIndex ?? graph.entries.length - 1);
   const steps = rankedSteps({ ...scope, focusIndex: race.holdIndex, shown: new Set([lastIndex]) }, [
-    { tier: Tier.path, lines: [...violation, ...alterationLines(scope, paths)] },
+    { tier: RowTier.path, lines: [...violation, ...alterationLines(scope, paths)] },
     ...raceCandidatesOf(
       scope,
       race,
       ofPaths.map(({ index }) => index),
     ),
-    { tier: Tier.decisive, lines: screenLines(scope, scope.target).slice(-2) },
+    { tier: RowTier.decisive, lines: screenLines(scope, scope.target).slice(-2) },
     ...faultsOf(scope),
     ...printed,
   ]);
@@ -201,12 +201,12 @@ function violationLine({ graph, finding, path, isMissing }: Scope, index: number
 }
 
 /** Returns the rows in order of time. If several candidates select one entry, the most important one decides its rank. */
-function rankedSteps(scope: Scope, candidates: readonly Candidate[]): readonly RankedStep[] {
+function rankedSteps(scope: Scope, candidates: readonly CandidateRows[]): readonly RankedStep[] {
   const { graph, followed, focusIndex, endIndex, shown } = scope;
-  const faults = candidates.flatMap(({ tier, lines }) => (tier === Tier.path ? lines : []));
+  const faults = candidates.flatMap(({ tier, lines }) => (tier === RowTier.path ? lines : []));
   const anchors = [focusIndex, ...[...shown].filter((index) => index > focusIndex && index < endIndex)];
   const recoveries = faults.flatMap(({ index }) => endOfFault(graph, index) ?? []);
-  const distanceOf = ({ lines }: Candidate) => {
+  const distanceOf = ({ lines }: CandidateRows) => {
     const times = [...anchors, ...recoveries].map((index) => graph.timeOf(index));
     return Math.min(...lines.flatMap(({ index }) => times.map((atUs) => Math.abs(graph.timeOf(index) - atUs))));
   };
@@ -251,7 +251,7 @@ function connectionTagsOf({ graph }: Scope, indices: readonly number[]): (index:
 }
 
 /** The line at which an uncaught exception has ended a process. */
-function lineOfException({ graph, finding, target, endIndex }: Subject): SourceLine | undefined {
+function lineOfException({ graph, finding, target, endIndex }: FindingSubject): SourceLine | undefined {
   if (finding.kind !== undefined && finding.check !== 'crash-loop') return undefined;
   const entries = graph.indicesOf(graph.processOf(target), 0, endIndex).map((index) => graph.at(index));
   const exit = entries.findLast(isExit);

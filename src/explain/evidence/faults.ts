@@ -9,7 +9,7 @@ import { endOfHoldUs } from '../graph/operations.ts';
 import { beginsFault, endOfFault, isExit, isLeave, nounOfFault } from '../rows/faults.ts';
 import type { Line } from '../rows/lines.ts';
 import { shapeOf } from '../trace/contrast.ts';
-import { aroundFocus, type Candidate, candidates, linesWhere, type Scope, Tier } from './scope.ts';
+import { aroundFocus, type CandidateRows, candidates, linesWhere, RowTier, type Scope } from './scope.ts';
 
 /** A run that is not shrunk may have hundreds of faults. So many rows always stay, and as many more may. */
 const maxRows = 6;
@@ -49,7 +49,7 @@ export function clockStepsOf({ graph }: Scope): readonly RankedStep[] {
  * Each kind of fault has a row in every block. Of many faults, those nearest to the paths in place and time have their
  * own rows, and the first of those counts the faults of its kind.
  */
-export function faultsOf(scope: Scope): readonly Candidate[] {
+export function faultsOf(scope: Scope): readonly CandidateRows[] {
   const { graph, nodes, shown, startIndex, focusIndex } = scope;
   const ofPaths = new Set([...shown].flatMap((index) => graph.writtenAt(index)?.faults ?? []));
   const matters = (node: NodeId) => nodes.includes(node) || !graph.isOnlyClient(node);
@@ -77,13 +77,13 @@ export function faultsOf(scope: Scope): readonly Candidate[] {
     return { index, count: rest.every((fault) => main.includes(fault)) ? 1 : same.length };
   });
   const spare = others.filter(({ isOfPacket, isNear }) => isNear || !isOfPacket).slice(0, maxRows);
-  const tierOfSpare = spare.length === others.length ? Tier.decisive : Tier.far;
+  const tierOfSpare = spare.length === others.length ? RowTier.decisive : RowTier.far;
   const linesOf = (faults: readonly Line[]) => faults.map(({ index }) => ({ index }));
-  return [...candidates(Tier.path, [...firsts, ...linesOf(main)]), ...candidates(tierOfSpare, linesOf(spare))];
+  return [...candidates(RowTier.path, [...firsts, ...linesOf(main)]), ...candidates(tierOfSpare, linesOf(spare))];
 }
 
 /** The holds on the paths, and the times at which the target comes online without its cursor. */
-export function holdsOf(scope: Scope): readonly Candidate[] {
+export function holdsOf(scope: Scope): readonly CandidateRows[] {
   const { graph, target, nodes, path, focusIndex } = scope;
   const all = linesWhere(scope, ({ what }) => what === 'hold');
   const sinceUs = graph.timeOf(path?.sentIndex ?? focusIndex);
@@ -93,5 +93,5 @@ export function holdsOf(scope: Scope): readonly Candidate[] {
     const operation = operationOf(entry);
     return entry.node === target && operation?.kind === 'connect' && operation.isFresh === true;
   });
-  return candidates(Tier.decisive, [...holds, ...aroundFocus(scope, freshJoins)]);
+  return candidates(RowTier.decisive, [...holds, ...aroundFocus(scope, freshJoins)]);
 }

@@ -4,14 +4,14 @@ import type { PathTable } from '../../run/evidence.ts';
 import type { HopGraph } from '../graph/hop-graph.ts';
 import { describeEntry, stepOf } from '../rows/lines.ts';
 import { describeWrites, joinedTextOf } from '../rows/writes.ts';
-import type { Subject } from '../subject.ts';
+import type { FindingSubject } from '../subject.ts';
 import { shapeOf } from '../trace/contrast.ts';
 import { formatTime } from '../trace/describe.ts';
 import type { PathRow, PathStep, Paths } from './paths.ts';
 
 /** `tagOf` returns the number of a step's connection, or an empty string. */
 export function pathTableOf(
-  subject: Subject,
+  subject: FindingSubject,
   { columns, rows }: Paths,
   tagOf: (index: number) => string,
 ): PathTable | undefined {
@@ -38,7 +38,7 @@ export function pathTableOf(
  * One row can stand for two steps only if they come from one line of code, and their writes differ in nothing but
  * values. A packet of an earlier message that differs more is left out, because the packets of a protocol are long.
  */
-function withEqualShapes({ graph, isMissing }: Subject, row: PathRow): readonly PathRow[] {
+function withEqualShapes({ graph, isMissing }: FindingSubject, row: PathRow): readonly PathRow[] {
   const { left, right } = row;
   if (left === undefined || right === undefined) return [row];
   const shapeOfStep = (step: PathStep) =>
@@ -58,7 +58,7 @@ function stepsOfRow({ left, right }: PathRow): readonly PathStep[] {
 }
 
 /** A step that a message has not made quotes nothing of the other message. */
-function textOf({ graph }: Subject, row: PathRow): string {
+function textOf({ graph }: FindingSubject, row: PathRow): string {
   const { left, right, absence } = row;
   const steps = stepsOfRow(row);
   const step = itemAt(steps, 0);
@@ -83,7 +83,7 @@ function anonymousTextOf(graph: HopGraph, { index, path: { id } }: PathStep): st
 }
 
 /** Times in milliseconds may hide which of two messages came first. */
-function remarkOf({ graph, finding }: Subject, { left, right }: PathRow): string | undefined {
+function remarkOf({ graph, finding }: FindingSubject, { left, right }: PathRow): string | undefined {
   if (finding.kind !== 'out-of-order' || left === undefined || right === undefined) return undefined;
   const isHidden = formatTime(graph.timeOf(left.index)) === formatTime(graph.timeOf(right.index));
   if (!isHidden || left.index === right.index) return undefined;

@@ -8,7 +8,7 @@ import { type OutputLine, outputOf } from '../graph/output.ts';
 import { endOfFault, isLeave } from '../rows/faults.ts';
 import type { Line } from '../rows/lines.ts';
 import { contrast, shapeOf } from '../trace/contrast.ts';
-import { type Candidate, nearestOf, type Scope, Tier } from './scope.ts';
+import { type CandidateRows, nearestOf, RowTier, type Scope } from './scope.ts';
 
 const maxLinesOfProgram = 3;
 
@@ -20,7 +20,7 @@ const maxOutputLength = 130;
 const maxRepeats = 2;
 
 /** Of each program: the errors, then the lines that name the message, and then those that are new. */
-export function printedLinesOf(scope: Scope): readonly Candidate[] {
+export function printedLinesOf(scope: Scope): readonly CandidateRows[] {
   const { graph, target, nodes, followed, startIndex, focusIndex, endIndex } = scope;
   const nodeOf = ({ index }: OutputLine) => graph.at(index).node;
   const programOf = (line: OutputLine) => graph.programOf(nodeOf(line));
@@ -49,7 +49,7 @@ export function printedLinesOf(scope: Scope): readonly Candidate[] {
   chosen.sort((one, other) => one.weight - other.weight || one.distanceUs - other.distanceUs);
   return groupBy(chosen, ({ line }) => programOf(line))
     .flatMap((ofProgram) => ofProgram.slice(0, maxLinesOfProgram))
-    .map(({ line, same }) => ({ tier: Tier.printed, lines: [lineOfOutput(scope, line, same)] }));
+    .map(({ line, same }) => ({ tier: RowTier.printed, lines: [lineOfOutput(scope, line, same)] }));
 }
 
 /** A client that returns at once prints the errors of its old connections within this time. */

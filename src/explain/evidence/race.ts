@@ -10,7 +10,7 @@ import { type ClientOperation, endOfHoldUs, heldWriteOf, Operations } from '../g
 import type { Transfer } from '../trace/transfers.ts';
 import type { Scope } from './scope.ts';
 
-export interface Race {
+export interface ObservedRace {
   readonly operations: Operations;
   /** The held operation, and the other one. */
   readonly pair: readonly [ClientOperation, ClientOperation];
@@ -25,7 +25,7 @@ export interface Race {
  * Returns the last race in which an operation is about a message of the finding, or else the last one with the target's
  * catch-up. A finding after a fault has no race, because its block must show that fault.
  */
-export function raceOf({ graph, finding, followed, target, hasWorked, startIndex }: Scope): Race | undefined {
+export function raceOf({ graph, finding, followed, target, hasWorked, startIndex }: Scope): ObservedRace | undefined {
   if (finding.faults.length > 0) return undefined;
   const endIndex = graph.endOf(finding.event);
   const holds = graph.entries.flatMap(({ what }, index) => (what === 'hold' && index < endIndex ? index : []));
@@ -78,7 +78,7 @@ const words: Readonly<Record<ClientOperation['kind'], { readonly noun: string; r
   read: { noun: 'a read', verb: 'reads the history' },
 };
 
-export function headingOf(graph: HopGraph, race: Race): RaceHeading {
+export function headingOf(graph: HopGraph, race: ObservedRace): RaceHeading {
   const [held, other] = race.pair;
   // An operation can wake another client, such as a worker, whose request is then held.
   const writer = heldWriteOf(graph, race.holdIndex)?.from ?? 0;
@@ -99,13 +99,13 @@ export function headingOf(graph: HopGraph, race: Race): RaceHeading {
 }
 
 /** The receiver of the operation's first write. */
-function serverOf(graph: HopGraph, { operations }: Race, operation: ClientOperation): NodeId | undefined {
+function serverOf(graph: HopGraph, { operations }: ObservedRace, operation: ClientOperation): NodeId | undefined {
   const isFirst = ({ index, from }: Transfer) =>
     operations.at(index) === operation && graph.isAt(from, operation.client);
   return graph.transfers.find(isFirst)?.to;
 }
 
-export function inColumns(race: Race, steps: readonly RankedStep[]): readonly RankedStep[] {
+export function inColumns(race: ObservedRace, steps: readonly RankedStep[]): readonly RankedStep[] {
   const { operations, pair, holdIndex, releaseIndex } = race;
   return steps.map((step) => {
     const { index = -1, mark } = step;
@@ -120,7 +120,7 @@ export function inColumns(race: Race, steps: readonly RankedStep[]): readonly Ra
 }
 
 /** The line that has sent the request whose answer is held, or that has made the held write or disk call. */
-export function heldLineOf(graph: HopGraph, { operations, holdIndex }: Race): SourceLine | undefined {
+export function heldLineOf(graph: HopGraph, { operations, holdIndex }: ObservedRace): SourceLine | undefined {
   const write = heldWriteOf(graph, holdIndex);
   if (write !== undefined) return graph.at((operations.requestOf(write) ?? write).index).source;
   const { name, node, cause } = graph.at(holdIndex);

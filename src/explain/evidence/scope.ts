@@ -3,11 +3,11 @@ import { lastOf } from '../../base/lists.ts';
 import type { MessageId, NodeId } from '../../contract/index.ts';
 import type { TraceEntry } from '../../simulator/index.ts';
 import type { Line } from '../rows/lines.ts';
-import { isAcknowledged, type Subject } from '../subject.ts';
+import { type FindingSubject, isAcknowledged } from '../subject.ts';
 import { type PathStep, type Paths, stepsIn } from './paths.ts';
 
 /** A full block keeps the lower tiers. Within a tier, it keeps the rows that are nearest in time to the paths. */
-export const Tier = {
+export const RowTier = {
   /** The paths, the violation, and the faults. These always stay. */
   path: 0,
   /** The losses of the message from files and states, and the main steps of a race. */
@@ -22,15 +22,15 @@ export const Tier = {
   far: 6,
 } as const;
 
-export type Tier = (typeof Tier)[keyof typeof Tier];
+export type RowTier = (typeof RowTier)[keyof typeof RowTier];
 
 /** Rows that stay or go together, such as a request and its answer. */
-export interface Candidate {
-  readonly tier: Tier;
+export interface CandidateRows {
+  readonly tier: RowTier;
   readonly lines: readonly Line[];
 }
 
-export interface Scope extends Subject {
+export interface Scope extends FindingSubject {
   /** The messages of the finding. */
   readonly followed: readonly MessageId[];
   /** The entries that the paths show. */
@@ -55,7 +55,7 @@ export interface Scope extends Subject {
 
 /** A finding without paths has its focus at `defaultFocus`. */
 export function scopeOf(
-  subject: Subject,
+  subject: FindingSubject,
   paths: Paths,
   followed: readonly MessageId[],
   defaultFocus = Math.max(0, subject.endIndex - 1),
@@ -118,6 +118,6 @@ export function linesWhere({ graph, endIndex }: Scope, test: (entry: TraceEntry,
   return found;
 }
 
-export function candidates(tier: Tier, lines: readonly Line[]): readonly Candidate[] {
+export function candidates(tier: RowTier, lines: readonly Line[]): readonly CandidateRows[] {
   return lines.map((line) => ({ tier, lines: [line] }));
 }

@@ -10,7 +10,7 @@ import type { ListEntry, NodeId } from '../../contract/index.ts';
 import { isObservation } from '../../simulator/index.ts';
 import { editShownBy, type MessagePath } from '../graph/hop-graph.ts';
 import type { Line } from '../rows/lines.ts';
-import type { Subject } from '../subject.ts';
+import type { FindingSubject } from '../subject.ts';
 
 /**
  * How a client's message list shows the messages that a finding is about. Two lists have the same `key` if they differ
@@ -25,7 +25,7 @@ interface View {
  * Returns a line for each relevant change of the node's list, oldest first. If the message never appears, returns the
  * last list.
  */
-export function screenLines(subject: Subject, node: NodeId): readonly Line[] {
+export function screenLines(subject: FindingSubject, node: NodeId): readonly Line[] {
   const { graph, finding, path, endIndex } = subject;
   const room = finding.room ?? path?.room;
   const lines: Line[] = [];
@@ -50,7 +50,7 @@ function viewOfState(state: string | undefined): View | undefined {
   return state === undefined ? undefined : { key: state, text: `has the state ${shorten(printable(state), 200)}` };
 }
 
-function viewOf({ graph, finding, path: followed }: Subject, list: readonly ListEntry[]): View | undefined {
+function viewOf({ graph, finding, path: followed }: FindingSubject, list: readonly ListEntry[]): View | undefined {
   const path = graph.paths.get(finding.messageId ?? '') ?? followed;
   if (path === undefined) return undefined;
   const ids = finding.kind === 'out-of-order' ? [path.id, finding.related] : [path.id];

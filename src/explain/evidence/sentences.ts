@@ -6,7 +6,7 @@ import { deliveredId } from '../../simulator/index.ts';
 import type { Commit } from '../conflict/conflict.ts';
 import type { MessagePath } from '../graph/hop-graph.ts';
 import { isUpgrade } from '../rows/faults.ts';
-import { isAcknowledged, type Subject, totalStallOf } from '../subject.ts';
+import { type FindingSubject, isAcknowledged, totalStallOf } from '../subject.ts';
 import { formatTime } from '../trace/describe.ts';
 import type { Paths } from './paths.ts';
 import type { Scope } from './scope.ts';
@@ -37,7 +37,7 @@ export function sentencesOf(
 const maxNames = 3;
 
 /** A stall names no message, so this sentence introduces the one that the evidence follows. */
-function describeFate({ graph, target, endIndex }: Subject, path: MessagePath): string {
+function describeFate({ graph, target, endIndex }: FindingSubject, path: MessagePath): string {
   const deliveries = path.deliveries.filter(({ index }) => index < endIndex);
   const names = [...new Set(deliveries.map(({ node }) => graph.nameOf(node)))];
   const receivers = names.length > maxNames ? `${names.length} clients` : names.join(', ') || 'no client';
@@ -46,7 +46,7 @@ function describeFate({ graph, target, endIndex }: Subject, path: MessagePath): 
   return `${path.id} ${outcome}, and reached ${receivers}${lacks ? `, but not ${graph.nameOf(target)}` : ''}`;
 }
 
-function describeDispute({ graph, finding }: Subject, commits: readonly Commit[]): readonly string[] {
+function describeDispute({ graph, finding }: FindingSubject, commits: readonly Commit[]): readonly string[] {
   const named = graph.idsIn(finding.description);
   const isSaid = finding.kind !== 'out-of-order' && commits.every(({ path }) => named.includes(path.id));
   const [first, second] = commits.map(

@@ -15,10 +15,10 @@ import { isStall } from '../subject.ts';
 import { shapeOf } from '../trace/contrast.ts';
 import { commandsOf, isHeartbeat, promptUs } from '../trace/transfer-text.ts';
 import type { Transfer } from '../trace/transfers.ts';
-import { aroundFocus, type Candidate, nearestOf, type Scope, Tier } from './scope.ts';
+import { aroundFocus, type CandidateRows, nearestOf, RowTier, type Scope } from './scope.ts';
 
 /** Returns undefined if the traffic between these nodes does not belong to the evidence at this entry. */
-export function tierOfLink(scope: Scope, one: NodeId, other: NodeId, index: number): Tier | undefined {
+export function tierOfLink(scope: Scope, one: NodeId, other: NodeId, index: number): RowTier | undefined {
   const { graph, path, target, links, nodes, startIndex, endIndex, acknowledgedIndex, hasWorked } = scope;
   const ends = [one, other];
   const has = (node: NodeId | undefined) => node !== undefined && ends.some((end) => graph.isAt(end, node));
@@ -30,17 +30,17 @@ export function tierOfLink(scope: Scope, one: NodeId, other: NodeId, index: numb
     return isUnderWay ? tierOf(isNear) : undefined;
   }
   // Without an earlier message, the subscriptions at the start of the run may be wrong already.
-  if (index < startIndex) return isNear && !hasWorked ? Tier.far : undefined;
+  if (index < startIndex) return isNear && !hasWorked ? RowTier.far : undefined;
   const isAmongServers = ends.every((end) => !graph.isOnlyClient(end)) && ends.some((end) => nodes.includes(end));
   return isNear || own.length > 0 || isAmongServers ? tierOf(isNear) : undefined;
 }
 
-function tierOf(isNear: boolean): Tier {
-  return isNear ? Tier.near : Tier.far;
+function tierOf(isNear: boolean): RowTier {
+  return isNear ? RowTier.near : RowTier.far;
 }
 
 /** The writes that name the finding's messages: retries, acknowledgements, and the hops to other nodes. */
-export function mentionsOf(scope: Scope): readonly Candidate[] {
+export function mentionsOf(scope: Scope): readonly CandidateRows[] {
   const { graph, path, target, followed, shown, nodes, endIndex } = scope;
   const hops = [...new Set(followed.flatMap((id) => graph.paths.get(id)?.hops ?? []))];
   const answers = answersIn(scope, hops);
@@ -61,7 +61,7 @@ export function mentionsOf(scope: Scope): readonly Candidate[] {
     const isFanOut = isAside && graph.isOnlyClient(first.to);
     const chosen = isAside ? same.filter((hop) => !isFanOut || !isReadAtOnce(scope, hop)).slice(0, 1) : endsOf(same);
     return chosen.map((hop, nth) => ({
-      tier: isAside ? Tier.far : Tier.message,
+      tier: isAside ? RowTier.far : RowTier.message,
       lines: exchangeOf(scope, hop, {
         earlier: chosen[nth - 1],
         count: nth === 1 && same.length > 2 ? same.length : 1,
@@ -78,7 +78,7 @@ export function mentionsOf(scope: Scope): readonly Candidate[] {
     )
     .map((hop) => answerLines(scope, hop).map((line) => withRequest(scope, line, hop)));
   const causes = hops.filter(({ index }) => shown.has(index)).map((hop) => requestLines(scope, hop));
-  return [...[...ofPaths, ...causes].map((lines) => ({ tier: Tier.message, lines })), ...ofOthers];
+  return [...[...ofPaths, ...causes].map((lines) => ({ tier: RowTier.message, lines })), ...ofOthers];
 }
 
 /** A table of two paths has the request, so the row of its answer would lack its context. */
@@ -105,18 +105,18 @@ function requestLines(scope: Scope, hop: Transfer): readonly Line[] {
 }
 
 /** Beside a state table: the kinds of packets that name a message only after the focus, such as a late answer. */
-export function mentionsAfterFocus(scope: Scope): readonly Candidate[] {
+export function mentionsAfterFocus(scope: Scope): readonly CandidateRows[] {
   const { graph, followed, focusIndex, endIndex } = scope;
   const hops = followed.flatMap((id) => graph.paths.get(id)?.hops ?? []).sort((one, other) => one.index - other.index);
   const kinds = groupBy(hops, (hop) => shapeOfWrite(scope, hop));
   const later = kinds.map(([first]) => first).filter(({ index }) => focusIndex < index && index < endIndex);
   // Without a rival, the first of these packets shows what a node believed after the loss.
-  const tierOfFirst = followed.length === 1 ? Tier.decisive : Tier.message;
-  return later.map(({ index }, nth) => ({ tier: nth === 0 ? tierOfFirst : Tier.message, lines: [{ index }] }));
+  const tierOfFirst = followed.length === 1 ? RowTier.decisive : RowTier.message;
+  return later.map(({ index }, nth) => ({ tier: nth === 0 ? tierOfFirst : RowTier.message, lines: [{ index }] }));
 }
 
 /** The other requests with their answers, and the writes that no request has caused. */
-export function exchangesOf(scope: Scope): readonly Candidate[] {
+export function exchangesOf(scope: Scope): readonly CandidateRows[] {
   const { graph, target, followed, shown, startIndex, missingLink } = scope;
   const tierAt = ({ from, to, index }: Transfer) => tierOfLink(scope, from, to, index);
   const linkOf = ({ from, to }: Transfer) => `${from} ${to}`;
@@ -150,9 +150,9 @@ export function exchangesOf(scope: Scope): readonly Candidate[] {
       const isOfTarget = isRequest && graph.isAt(write.from, target) && isCurrent;
       const isAtStop = isRequest && missingLink?.every((node) => node === write.from || node === write.to);
       const isMain = (isOfTarget || isAtStop) && write === (after ?? before);
-      const tier = isMain ? Tier.request : isExtra ? undefined : tierAt(write);
+      const tier = isMain ? RowTier.request : isExtra ? undefined : tierAt(write);
       const remark = isOfTarget && isUnanswered(scope, write) ? 'without an answer' : undefined;
-      return { tier: tier ?? Tier.far, lines: exchangeOf(scope, write, { earlier, remark, ...repeats }) };
+      return { tier: tier ?? RowTier.far, lines: exchangeOf(scope, write, { earlier, remark, ...repeats }) };
     });
   });
 }
@@ -183,7 +183,7 @@ function isUnanswered({ graph, finding, hasWorked, endIndex }: Scope, request: T
  * the first one after the focus that differs from its predecessor. One with messages comes with the packet that
  * brought them.
  */
-function packetsOf(scope: Scope, eligible: readonly Transfer[], same: readonly Transfer[]): readonly Candidate[] {
+function packetsOf(scope: Scope, eligible: readonly Transfer[], same: readonly Transfer[]): readonly CandidateRows[] {
   const { graph, target, focusIndex } = scope;
   const later = eligible.filter(
     ({ from, to, index }) => index > focusIndex && from !== to && [from, to].includes(target),
@@ -191,9 +191,9 @@ function packetsOf(scope: Scope, eligible: readonly Transfer[], same: readonly T
   for (const write of later.slice(0, maxComparedPackets)) {
     const earlier = same.findLast(({ index, to }) => index < write.index && to === write.to);
     if (earlier !== undefined && joinedTextOf(graph, [earlier]) === joinedTextOf(graph, [write])) continue;
-    if (write.ids.length === 0) return [{ tier: Tier.far, lines: exchangeOf(scope, write, { earlier }) }];
+    if (write.ids.length === 0) return [{ tier: RowTier.far, lines: exchangeOf(scope, write, { earlier }) }];
     const [input] = graph.readAt(triggerOf(graph, graph.at(write.index).event) ?? -1);
-    return [{ tier: Tier.near, lines: linesAt(input?.ids.length ? input.index : undefined, write.index) }];
+    return [{ tier: RowTier.near, lines: linesAt(input?.ids.length ? input.index : undefined, write.index) }];
   }
   return [];
 }
@@ -293,7 +293,7 @@ function shapeOfAnswer(scope: Scope, request: Transfer): string {
 }
 
 /** The reconnects, the errors of sockets, and the ends of connections that were in use. */
-export function connectionEventsOf(scope: Scope): readonly Candidate[] {
+export function connectionEventsOf(scope: Scope): readonly CandidateRows[] {
   const { graph } = scope;
   const links = groupBy(
     [...connectionsOf(graph).values()],

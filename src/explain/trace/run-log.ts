@@ -9,7 +9,7 @@ import type { NodeId } from '../../contract/index.ts';
 import type { RunOptions } from '../../run/options.ts';
 import { eventKinds, isFault, isObservation, type TraceEntry, type Tracer } from '../../simulator/index.ts';
 
-export interface LogEntry {
+export interface RunLogEntry {
   /** For a line that was written in several pieces, this is the trace entry of the last piece. */
   readonly entry: TraceEntry;
   /** One or more lines, without the final newline. Undefined for a fault, an exit or a restart. */
@@ -17,15 +17,15 @@ export interface LogEntry {
 }
 
 export class RunLog implements Tracer {
-  readonly #entries = new Set<LogEntry>();
+  readonly #entries = new Set<RunLogEntry>();
   /** Lines that have no newline yet, keyed by node and then by writer. They are in `#entries` too. */
-  readonly #unfinished = new Map<NodeId, Map<string, LogEntry>>();
+  readonly #unfinished = new Map<NodeId, Map<string, RunLogEntry>>();
   readonly #booted = new Set<NodeId>();
   /**
    * True for a protocol, where each print is a complete line. A program's output is a stream that may stop mid-line.
    */
   readonly #printsLines: boolean;
-  #lastKill: LogEntry | undefined;
+  #lastKill: RunLogEntry | undefined;
   #hasFault = false;
 
   constructor({ system: { scenario } }: Pick<RunOptions, 'system'>) {
@@ -33,13 +33,13 @@ export class RunLog implements Tracer {
   }
 
   /** In the order of events. */
-  get entries(): readonly LogEntry[] {
+  get entries(): readonly RunLogEntry[] {
     return [...this.#entries];
   }
 
   /** Removes and returns the entries that neither this event nor a later one can extend or move. */
-  takeComplete(event: number): readonly LogEntry[] {
-    const complete: LogEntry[] = [];
+  takeComplete(event: number): readonly RunLogEntry[] {
+    const complete: RunLogEntry[] = [];
     for (const logged of this.#entries) {
       if (logged === this.#lastKill && logged.entry.event >= event) break;
       if (this.#isUnfinished(logged)) continue;
@@ -49,12 +49,12 @@ export class RunLog implements Tracer {
     return complete;
   }
 
-  takeAll(): readonly LogEntry[] {
+  takeAll(): readonly RunLogEntry[] {
     this.#unfinished.clear();
     return this.takeComplete(Number.POSITIVE_INFINITY);
   }
 
-  #isUnfinished(logged: LogEntry): boolean {
+  #isUnfinished(logged: RunLogEntry): boolean {
     return [...(this.#unfinished.get(logged.entry.node)?.values() ?? [])].includes(logged);
   }
 
@@ -69,7 +69,7 @@ export class RunLog implements Tracer {
 
   #addOutput(entry: TraceEntry, writer: string, piece: string): void {
     if (piece === '' && !this.#printsLines) return;
-    const ofNode = getOrCreate(this.#unfinished, entry.node, () => new Map<string, LogEntry>());
+    const ofNode = getOrCreate(this.#unfinished, entry.node, () => new Map<string, RunLogEntry>());
     const start = ofNode.get(writer);
     if (start !== undefined) this.#entries.delete(start);
     ofNode.delete(writer);
@@ -129,7 +129,7 @@ function isBetweenLines(entry: TraceEntry): boolean {
  * Returns an entry's output lines with terminal control characters made harmless. The output of an operator command is
  * prefixed with the command's name.
  */
-export function printableLines({ entry, output }: LogEntry): string[] {
+export function printableLines({ entry, output }: RunLogEntry): string[] {
   const prefix = entry.what === 'output' && entry.name !== undefined ? `[${entry.name}] ` : '';
   const lines = output?.split('\n') ?? [];
   return lines.map((line) => prefix + line.replace(/\r$/, '').replace(/[^\t]+/g, printable));

@@ -8,7 +8,7 @@ import { shorten } from '../../base/cut.ts';
 import { DamagedImage, type FileAttributes } from './image.ts';
 
 /** `content` is a real file. A special file is a device or a FIFO. */
-export type Inode = { attributes: FileAttributes } & (
+export type ImageInode = { attributes: FileAttributes } & (
   | { readonly kind: 'file'; readonly content: string }
   | { readonly kind: 'symlink'; readonly target: string }
   | { readonly kind: 'special' }
@@ -16,7 +16,7 @@ export type Inode = { attributes: FileAttributes } & (
 );
 
 /** `layer` is the last layer that has written the entry, or anything below it. */
-type Entries = Map<string, { readonly inode: Inode; layer: number }>;
+type Entries = Map<string, { readonly inode: ImageInode; layer: number }>;
 
 const whiteoutPrefix = '.wh.';
 const opaqueWhiteout = '.wh..wh..opq';
@@ -29,7 +29,7 @@ const maxEntries = 2_000_000;
 
 export function newDirectory(attributes: FileAttributes = { uid: 0, gid: 0, mode: 0o755, mtimeMs: 0 }) {
   const entries: Entries = new Map();
-  return { kind: 'directory', entries, attributes } satisfies Inode;
+  return { kind: 'directory', entries, attributes } satisfies ImageInode;
 }
 
 export class FileTree {
@@ -42,7 +42,7 @@ export class FileTree {
     this.#layer++;
   }
 
-  add(path: string, inode: Inode): void {
+  add(path: string, inode: ImageInode): void {
     const names = namesOf(path);
     const name = names.pop();
     if (name === undefined) {
@@ -78,7 +78,7 @@ export class FileTree {
   /** Creates the folder with the tree in it. Each name is created once, in a directory that this call has made. */
   writeTo(folder: string): ReadonlyMap<string, FileAttributes> {
     const files = new Map<string, FileAttributes>();
-    const write = (path: string, inode: Inode) => {
+    const write = (path: string, inode: ImageInode) => {
       if (inode.kind === 'special') return;
       files.set(path || '/', inode.attributes);
       if (inode.kind === 'file') linkSync(inode.content, folder + path);
@@ -114,8 +114,8 @@ export class FileTree {
     return resolved;
   }
 
-  #inodeAt(names: readonly string[]): Inode | undefined {
-    let inode: Inode | undefined = this.#root;
+  #inodeAt(names: readonly string[]): ImageInode | undefined {
+    let inode: ImageInode | undefined = this.#root;
     for (const name of names) inode = inode?.kind === 'directory' ? inode.entries.get(name)?.inode : undefined;
     return inode;
   }
@@ -132,7 +132,7 @@ export class FileTree {
     return entries;
   }
 
-  #set(entries: Entries, name: string, inode: Inode): void {
+  #set(entries: Entries, name: string, inode: ImageInode): void {
     if (Buffer.byteLength(name) > maxNameBytes) throw new DamagedImage(`the name ${quoted(name)} is too long`);
     if (!entries.has(name) && ++this.#entryCount > maxEntries)
       throw new DamagedImage(`it has more than ${maxEntries} files`);

@@ -8,12 +8,12 @@ import { SystemV, systemVCalls } from './ipc/system-v.ts';
 import type { CallTable } from './kernel/call.ts';
 import type { Kernel, Subsystem } from './kernel/kernel.ts';
 import { capabilityCalls } from './processes/capability-calls.ts';
-import { ChildCrashes } from './processes/child-crashes.ts';
+import { ChildCrashReporter } from './processes/child-crashes.ts';
 import { cloneCalls } from './processes/clone.ts';
 import { Commands } from './processes/commands.ts';
 import { execCalls } from './processes/exec.ts';
 import { identityCalls } from './processes/identity-calls.ts';
-import { Limits, limitCalls } from './processes/limits.ts';
+import { limitCalls, ResourceLimits } from './processes/limits.ts';
 import { Polls } from './processes/polls.ts';
 import { prctlCalls } from './processes/prctl.ts';
 import { ProcessTree } from './processes/process-tree.ts';
@@ -62,7 +62,7 @@ export const subsystems: readonly (new (kernel: Kernel) => Subsystem)[] = [
   Signals,
   Terminals,
   ProcessTree,
-  Limits,
+  ResourceLimits,
   Yields,
   Polls,
   UserDevice, // `/dev/tutti`, through which a client program gets the actions of its simulated user
@@ -75,6 +75,6 @@ export const subsystems: readonly (new (kernel: Kernel) => Subsystem)[] = [
   UdpSockets,
   LinkWatchers,
   ...fileSubsystems,
-  ChildCrashes, // after `Descriptors`, which prints the rest of the child's output
+  ChildCrashReporter, // after `Descriptors`, which prints the rest of the child's output
   Commands, // after `Descriptors`, which prints the rest of a command's output
 ];

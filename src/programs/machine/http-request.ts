@@ -5,7 +5,7 @@
 import { isIP } from 'node:net';
 import { unescape as unescapeUrl } from 'node:querystring';
 import { defined } from '../../base/assert.ts';
-import { type Failure, isFailure } from './failure.ts';
+import { type FailedCall, isFailure } from './failure.ts';
 import type { SocketCalls, SocketId } from './network/calls.ts';
 
 const httpPort = 80;
@@ -74,7 +74,7 @@ export class HttpRequest {
     return { status: status === undefined ? undefined : Number(status), body, error: this.#ending };
   }
 
-  #note(failure: Failure | undefined): void {
+  #note(failure: FailedCall | undefined): void {
     if (failure !== undefined && failure.errno !== 'EAGAIN') this.#ending ??= `fails with ${failure.errno}`;
   }
 }

@@ -26,7 +26,7 @@ import type {
   ThrownError,
 } from './guest.ts';
 import { GuestProcess } from './guest-process.ts';
-import { type Hosts, type LinkState, NetworkStack, type Packet } from './network/index.ts';
+import { type Hosts, type LinkState, type MachinePacket, NetworkStack } from './network/index.ts';
 import { MachinePage } from './page.ts';
 import type { PreemptionBudget } from './preemption-budget.ts';
 import { ReadyChecks } from './ready-checks.ts';
@@ -57,12 +57,12 @@ export interface MachineOptions {
   readonly stopSignal?: string | undefined;
   readonly commands?: ProgramPlan['commands'];
   readonly mayExit: boolean;
-  readonly nextVersion?: Version | undefined;
+  readonly nextVersion?: ProgramVersion | undefined;
   createGuest(processSpec: ProcessSpec, calls: MachineCalls): Guest;
 }
 
 /** The parts of a machine that an upgrade replaces. Only a container gets the files of another `diskImage`. */
-export interface Version extends Pick<MachineOptions, 'processSpec' | 'diskImage' | 'stopSignal'> {
+export interface ProgramVersion extends Pick<MachineOptions, 'processSpec' | 'diskImage' | 'stopSignal'> {
   readonly readyCheck: ReadyCheck | undefined;
 }
 
@@ -72,9 +72,9 @@ const shutdownSignals = ['SIGTERM', 'SIGINT', 'SIGQUIT'];
 /** If tutti's own error in a handler ends a client that has no `restart`, its user opens it again after this time. */
 const reopenUs = 1_000_000;
 
-export class ProgramMachine implements Machine<Packet> {
+export class ProgramMachine implements Machine<MachinePacket> {
   readonly page: MachinePage;
-  readonly #host: MachineHost<Packet>;
+  readonly #host: MachineHost<MachinePacket>;
   #options: MachineOptions;
   readonly #network: NetworkStack;
   readonly #files: FileSystem;
@@ -91,7 +91,7 @@ export class ProgramMachine implements Machine<Packet> {
   /** The users that are disconnected, each with the state that this gives the machine's link. */
   readonly #disconnections = new Map<NodeId, LinkState>();
 
-  constructor(host: MachineHost<Packet>, options: MachineOptions) {
+  constructor(host: MachineHost<MachinePacket>, options: MachineOptions) {
     const { hosts, diagnostics } = options;
     const notify = (event: MachineEvent) => {
       if (!this.#readyChecks?.takeEvent(event)) this.#process?.notify(event);
@@ -236,7 +236,7 @@ export class ProgramMachine implements Machine<Packet> {
     this.#options.diagnostics.connections = () => [];
   }
 
-  receive(from: NodeId, packet: Packet): void {
+  receive(from: NodeId, packet: MachinePacket): void {
     if (!this.page.isFrozen) this.#network.receive(from, packet);
   }
 

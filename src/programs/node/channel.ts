@@ -39,13 +39,13 @@ export type TimedEvent = readonly [
   preview: SocketPreview | undefined,
   watchesTurns: boolean,
 ];
-export type Call = [group: keyof ThreadCalls, name: string, ...parameters: unknown[]];
+export type ThreadCall = [group: keyof ThreadCalls, name: string, ...parameters: unknown[]];
 
 /**
  * `GuestState` ends a step: the process now waits, or has exited. The thread gets a reply to the last message of its
  * turn: the result of a call, or the next step.
  */
-export type ThreadMessage = Call | GuestState;
+export type ThreadMessage = ThreadCall | GuestState;
 
 export interface ChannelEnd {
   /** For messages that a mailbox does not take. */

@@ -10,7 +10,7 @@ import { runUnguarded } from '../../simulator/sandbox/guard.ts';
 import { Channel, type ChannelEnd, createChannelEnds, defaultMemoryMb } from './channel.ts';
 import type { BundleCode } from './modules/calls.ts';
 
-export interface Thread {
+export interface NodeThread {
   readonly worker: Worker;
   readonly channel: Channel;
 }
@@ -36,17 +36,17 @@ export function saveBundleCode(saved: BundleCode): void {
 
 /** A spare thread takes about 10 MB, and does not keep tutti alive. */
 const spareCount = 2;
-const spares: Thread[] = [];
+const spares: NodeThread[] = [];
 
 /** A thread that has run no program. The limit of its heap is fixed when it starts. */
-export function takeThread(memoryMb: number): Thread {
+export function takeThread(memoryMb: number): NodeThread {
   // The simulator's guard bans real I/O and real clocks during a run.
   if (memoryMb !== defaultMemoryMb) return runUnguarded(() => startThread(memoryMb));
   while (spares.length <= spareCount) spares.push(runUnguarded(() => startThread(memoryMb)));
   return defined(spares.shift(), 'a spare thread');
 }
 
-function startThread(memoryMb: number): Thread {
+function startThread(memoryMb: number): NodeThread {
   source ??= `(function (require, __dirname) {'use strict';${readFileSync(filename, 'utf8')}\n})`;
   const ends = createChannelEnds();
   const worker = new Worker(shippedPath('dist/programs/node/thread/start.cjs'), {

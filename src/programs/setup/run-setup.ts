@@ -14,14 +14,14 @@ import { Diagnostics } from '../machine/diagnostics.ts';
 import type { SavedNode } from '../machine/files/saved-tree.ts';
 import type { MachineCalls } from '../machine/guest.ts';
 import { type MachineOptions, ProgramMachine } from '../machine/machine.ts';
-import { codec, Hosts, type Packet } from '../machine/network/index.ts';
+import { codec, Hosts, type MachinePacket } from '../machine/network/index.ts';
 import { PreemptionBudget } from '../machine/preemption-budget.ts';
 import { SentTexts } from '../machine/sent-texts.ts';
 import { SharedSetup } from '../machine/shared-setup.ts';
 import { UserAdapter } from '../machine/user-adapter.ts';
 import { ProgramError } from '../program-error.ts';
 
-export type Setup = Pick<MachineOptions, 'processSpec' | 'diskImage' | 'createGuest'> & {
+export type MachineSetup = Pick<MachineOptions, 'processSpec' | 'diskImage' | 'createGuest'> & {
   readonly program: string;
   readonly node: string;
   /** The same as in a run, because a server may store its address. */
@@ -59,11 +59,11 @@ const link = {
  * Returns the root of the file tree that the process leaves, or undefined for a first start that has failed.
  * @throws ProgramError unless the exit code of a `setup` command is 0.
  */
-export function runSetup(setup: Setup): SavedNode | undefined {
+export function runSetup(setup: MachineSetup): SavedNode | undefined {
   return setup.firstStart === undefined ? runCommand(setup) : runFirstStart(setup, setup.firstStart);
 }
 
-function runCommand(setup: Setup): SavedNode {
+function runCommand(setup: MachineSetup): SavedNode {
   const { program } = setup;
   const machine = loneMachine(setup);
   const failure = runToExit(machine);
@@ -73,7 +73,7 @@ function runCommand(setup: Setup): SavedNode {
 }
 
 /** Runs a command for its outcome only, and describes its failure. Undefined after exit code 0. */
-export function failureOfCommand(setup: Setup): string | undefined {
+export function failureOfCommand(setup: MachineSetup): string | undefined {
   return runToExit(loneMachine(setup));
 }
 
@@ -90,7 +90,7 @@ function runToExit({ simulator, diagnostics, violations }: ReturnType<typeof lon
 }
 
 /** The server must become ready, look for no other host, and answer its stop signal with exit code 0. */
-function runFirstStart(setup: Setup, { stopSignal }: FirstStart): SavedNode | undefined {
+function runFirstStart(setup: MachineSetup, { stopSignal }: FirstStart): SavedNode | undefined {
   const { simulator, diagnostics, violations, save } = loneMachine(setup);
   let wasReady = false;
   let wasStopped = false;
@@ -113,7 +113,16 @@ function runFirstStart(setup: Setup, { stopSignal }: FirstStart): SavedNode | un
 }
 
 /** The simulation ends when the process exits, or at a contract violation or a limit. */
-function loneMachine({ program, node: name, id, startDateUs, processSpec, diskImage, createGuest, firstStart }: Setup) {
+function loneMachine({
+  program,
+  node: name,
+  id,
+  startDateUs,
+  processSpec,
+  diskImage,
+  createGuest,
+  firstStart,
+}: MachineSetup) {
   // The nodes with lower ids stay powered off, and their names are no valid host names.
   const names = [...Array.from({ length: id - 1 }, (_, index) => `#${index}`), name];
   const aliases = [processSpec.hostName, ...(firstStart?.aliases ?? [])];
@@ -139,7 +148,7 @@ function loneMachine({ program, node: name, id, startDateUs, processSpec, diskIm
     },
   };
   const violations: ContractViolation[] = [];
-  const node: Omit<ProgramNodeSpec<Packet>, 'name'> = {
+  const node: Omit<ProgramNodeSpec<MachinePacket>, 'name'> = {
     role: 'server',
     program: diagnostics,
     after: [],

@@ -14,7 +14,7 @@ import { cacheFolder } from '../cache-folder.ts';
 import { realFiles } from '../machine/files/overlay.ts';
 import type { SavedNode } from '../machine/files/saved-tree.ts';
 import { kindBits, kindMask, orUndefined, type RealFiles } from '../machine/files/source-tree.ts';
-import { runSetup, type Setup } from './run-setup.ts';
+import { type MachineSetup, runSetup } from './run-setup.ts';
 
 /** Reads need no record: an `lstat` precedes each, and its fingerprint changes with the file's content. */
 type Access = 'lstat' | 'readdir' | 'realpath';
@@ -34,7 +34,7 @@ let codeHash: string | undefined;
 export type SetupResult = Omit<Entry, 'inputs'>;
 
 /** `tree` is the root of the file tree after the command has run. @throws ProgramError */
-export function cachedSetupResult(setup: Setup): SetupResult {
+export function cachedSetupResult(setup: MachineSetup): SetupResult {
   codeHash ??= hashOfCode();
   const { node, processSpec, diskImage, firstStart, startDateUs } = setup;
   const key = hashOf(JSON.stringify([codeHash, node, processSpec, diskImage, firstStart, startDateUs]));
@@ -49,7 +49,7 @@ export function cachedSetupResult(setup: Setup): SetupResult {
   return entry;
 }
 
-function runAndRecord(setup: Setup): Entry {
+function runAndRecord(setup: MachineSetup): Entry {
   const accesses: [Access, string][] = [];
   const recorded = (access: Access, path: string) => {
     accesses.push([access, path]);
@@ -74,7 +74,7 @@ function runAndRecord(setup: Setup): Entry {
  * The project's files (in `sourceRoot`) are compared by content. Installed files are large, so they are compared by
  * size and mtime.
  */
-function fingerprintOf({ processSpec }: Setup, access: Access, path: string): string {
+function fingerprintOf({ processSpec }: MachineSetup, access: Access, path: string): string {
   if (access !== 'lstat') return String(orUndefined(() => realFiles[access](path)));
   const { mode = 0, size, mtimeMs } = orUndefined(() => realFiles.lstat(path)) ?? {};
   if ((mode & kindMask) === kindBits.directory) return 'directory';

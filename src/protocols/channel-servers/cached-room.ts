@@ -3,13 +3,13 @@
  * room's log in the database. So any server can replace any other, and a subscriber's cursor stays valid.
  */
 import type { Host, Message, NodeId, RoomId } from '../../contract/index.ts';
-import { Cursor } from './cursor.ts';
-import { type Packet, type Range, type RoomCursor, rangeAfter } from './packets.ts';
+import { TrackedCursor } from './cursor.ts';
+import { type ChannelPacket, type PositionRange, type RoomCursor, rangeAfter } from './packets.ts';
 
 export class CachedRoom {
   readonly name: RoomId;
-  readonly cursor = new Cursor();
-  readonly #host: Host<Packet>;
+  readonly cursor = new TrackedCursor();
+  readonly #host: Host<ChannelPacket>;
   /** The messages that have been fanned out. */
   readonly #log: Message[] = [];
   /** The messages that wait for the next fan-out. */
@@ -20,7 +20,7 @@ export class CachedRoom {
   #oldestRenewalUs = 0;
   #roomCursor: RoomCursor;
 
-  constructor(host: Host<Packet>, name: RoomId) {
+  constructor(host: Host<ChannelPacket>, name: RoomId) {
     this.#host = host;
     this.name = name;
     this.#roomCursor = { room: name, cursor: 0 };
@@ -38,12 +38,12 @@ export class CachedRoom {
   }
 
   /** Starts or renews a subscription, and returns the first messages that the subscriber has missed, if any. */
-  subscribe(node: NodeId, cursor: number): Range | undefined {
+  subscribe(node: NodeId, cursor: number): PositionRange | undefined {
     this.#renewedUs.set(node, this.#host.monotonicUs());
     return cursor < this.#log.length ? this.read(cursor) : undefined;
   }
 
-  read(cursor: number, limit?: number): Range {
+  read(cursor: number, limit?: number): PositionRange {
     return rangeAfter(this.name, this.#log, cursor, limit);
   }
 
@@ -58,7 +58,7 @@ export class CachedRoom {
     }
   }
 
-  append(range: Range): void {
+  append(range: PositionRange): void {
     this.#batch.push(...this.cursor.advance(range));
   }
 
@@ -67,7 +67,7 @@ export class CachedRoom {
     if (this.#batch.length === 0) return;
     const cursor = this.#log.length;
     for (const message of this.#batch.splice(0)) this.#log.push(message);
-    const packet: Packet = { kind: 'messages', ...this.read(cursor) };
+    const packet: ChannelPacket = { kind: 'messages', ...this.read(cursor) };
     for (const node of this.#renewedUs.keys()) this.#host.send(node, packet);
   }
 

@@ -6,20 +6,20 @@
 import type { Host, NodeId, Process, RoomId } from '../../contract/index.ts';
 import { CachedRoom, cursorsOf } from './cached-room.ts';
 import { type Config, maxMissed, setHeartbeat } from './config.ts';
-import type { Packet, PacketOf } from './packets.ts';
+import type { ChannelPacket, ChannelPacketOf } from './packets.ts';
 
-export class ChannelServer implements Process<Packet> {
-  protected readonly host: Host<Packet>;
+export class ChannelServer implements Process<ChannelPacket> {
+  protected readonly host: Host<ChannelPacket>;
   protected readonly config: Config;
   protected readonly rooms = new Map<RoomId, CachedRoom>();
 
-  constructor(host: Host<Packet>, config: Config) {
+  constructor(host: Host<ChannelPacket>, config: Config) {
     this.host = host;
     this.config = config;
     setHeartbeat(host, config.heartbeatUs, () => this.#heartbeat());
   }
 
-  receive(sender: NodeId, packet: Packet): void {
+  receive(sender: NodeId, packet: ChannelPacket): void {
     switch (packet.kind) {
       case 'subscribe':
         this.#subscribe(sender, packet);
@@ -54,7 +54,7 @@ export class ChannelServer implements Process<Packet> {
     this.reconcile([...this.rooms.values()]);
   }
 
-  #subscribe(gateway: NodeId, { cursors }: PacketOf<'subscribe'>): void {
+  #subscribe(gateway: NodeId, { cursors }: ChannelPacketOf<'subscribe'>): void {
     const opened: CachedRoom[] = [];
     for (const { room: name, cursor } of cursors) {
       let room = this.rooms.get(name);

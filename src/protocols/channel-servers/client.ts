@@ -5,14 +5,14 @@
 import { itemAt } from '../../base/lists.ts';
 import type { Host, NodeId, Operation, Process, RoomId } from '../../contract/index.ts';
 import { backoffUs, type Config, maxMissed } from './config.ts';
-import { Cursor } from './cursor.ts';
-import type { Packet, PacketOf, Range } from './packets.ts';
+import { TrackedCursor } from './cursor.ts';
+import type { ChannelPacket, ChannelPacketOf, PositionRange } from './packets.ts';
 import { WebRequests } from './web-requests.ts';
 
-export class Client implements Process<Packet> {
-  protected readonly host: Host<Packet>;
+export class ChannelClient implements Process<ChannelPacket> {
+  protected readonly host: Host<ChannelPacket>;
   protected readonly config: Config;
-  readonly #cursors: ReadonlyMap<RoomId, Cursor>;
+  readonly #cursors: ReadonlyMap<RoomId, TrackedCursor>;
   /** Created on first use, because most members of a large room never send. */
   #requests: WebRequests | undefined;
   /** Whether the user wants to be connected. */
@@ -23,10 +23,10 @@ export class Client implements Process<Packet> {
   /** The pings since the last pong that have timed out, at whichever gateway. */
   #missedPings = 0;
 
-  constructor(host: Host<Packet>, config: Config, rooms: readonly RoomId[]) {
+  constructor(host: Host<ChannelPacket>, config: Config, rooms: readonly RoomId[]) {
     this.host = host;
     this.config = config;
-    this.#cursors = new Map(rooms.map((room) => [room, new Cursor()]));
+    this.#cursors = new Map(rooms.map((room) => [room, new TrackedCursor()]));
     this.#gateway = itemAt(config.gateways, host.id % config.gateways.length);
     this.#ping();
   }
@@ -50,7 +50,7 @@ export class Client implements Process<Packet> {
     }
   }
 
-  receive(sender: NodeId, packet: Packet): void {
+  receive(sender: NodeId, packet: ChannelPacket): void {
     if (!this.#isOnline) return;
     switch (packet.kind) {
       case 'messages':
@@ -76,7 +76,7 @@ export class Client implements Process<Packet> {
     };
   }
 
-  protected deliver(range: Range, cursor: Cursor): void {
+  protected deliver(range: PositionRange, cursor: TrackedCursor): void {
     const first = cursor.position + 1;
     const next = cursor.advance(range);
     // Iterators over the frozen lists of packets are slow.
@@ -88,7 +88,7 @@ export class Client implements Process<Packet> {
     return backoffUs(this.host, this.config, failures);
   }
 
-  #receiveRanges(ranges: readonly Range[]): void {
+  #receiveRanges(ranges: readonly PositionRange[]): void {
     let hasGap = false;
     for (const range of ranges) {
       const cursor = this.#cursors.get(range.room);
@@ -99,7 +99,7 @@ export class Client implements Process<Packet> {
     if (hasGap) this.#ping();
   }
 
-  #receivePong(gateway: NodeId, { boot, missed }: PacketOf<'pong'>): void {
+  #receivePong(gateway: NodeId, { boot, missed }: ChannelPacketOf<'pong'>): void {
     // On a slow network, each pong may arrive after the client has given up on its sender. So any gateway will do.
     if (this.#gatewayBootId === undefined) this.#gateway = gateway;
     if (gateway !== this.#gateway) return;

@@ -1,6 +1,6 @@
 /** The configuration that every process starts with: the addresses of the tiers, and the timers. */
 import type { Host, NodeId, Setting } from '../../contract/index.ts';
-import type { Packet } from './packets.ts';
+import type { ChannelPacket } from './packets.ts';
 
 const duration = { min: 1_000, max: 60_000_000, isDuration: true };
 
@@ -38,9 +38,9 @@ export const settings = {
   },
 } satisfies Record<string, Setting>;
 
-export type Timers = Readonly<Record<keyof typeof settings, number>>;
+export type TimerSettings = Readonly<Record<keyof typeof settings, number>>;
 
-export interface Config extends Timers {
+export interface Config extends TimerSettings {
   readonly database: NodeId;
   readonly ringManager: NodeId;
   readonly webServers: readonly NodeId[];
@@ -56,14 +56,14 @@ export const maxMissed = 3;
  * (Brooker, "Exponential Backoff And Jitter", 2015). The backoff lets an overloaded server catch up, and the jitter
  * separates the clients that have failed together.
  */
-export function backoffUs(host: Host<Packet>, { retryUs, maxRetryUs }: Config, failures: number): number {
+export function backoffUs(host: Host<ChannelPacket>, { retryUs, maxRetryUs }: Config, failures: number): number {
   if (failures === 0) return retryUs;
   const longestUs = Math.min(maxRetryUs, retryUs * 2 ** failures);
   return Math.max(retryUs, (longestUs * (1 + host.random('jitter'))) / 2);
 }
 
 /** Calls `fire` periodically, for as long as the process runs. */
-export function setHeartbeat(host: Host<Packet>, periodUs: number, fire: () => void): void {
+export function setHeartbeat(host: Host<ChannelPacket>, periodUs: number, fire: () => void): void {
   host.setTimer('heartbeat', periodUs, () => {
     setHeartbeat(host, periodUs, fire);
     fire();

@@ -3,15 +3,15 @@
  * position, and ask the tier above for the rest. That rule drops duplicates, restores the order and repairs gaps.
  */
 import type { Message } from '../../contract/index.ts';
-import type { Range } from './packets.ts';
+import type { PositionRange } from './packets.ts';
 
-export class Cursor {
+export class TrackedCursor {
   /** The node has every message up to this position. */
   position = 0;
   #lastRepairPosition = -1;
 
   /** Returns the messages of the range that come next, and moves past them. A range behind a gap has none. */
-  advance({ from, items }: Range): readonly Message[] {
+  advance({ from, items }: PositionRange): readonly Message[] {
     const duplicates = this.position + 1 - from;
     if (duplicates < 0) return [];
     const next = duplicates === 0 ? items : items.slice(duplicates);

@@ -4,13 +4,13 @@
  */
 import { getOrCreate } from '../../base/maps.ts';
 import type { Host, Message, MessageId, NodeId, Process, RoomId, StableStorage } from '../../contract/index.ts';
-import { lastIdOf, type Packet, type PacketOf, rangeAfter } from './packets.ts';
+import { type ChannelPacket, type ChannelPacketOf, lastIdOf, rangeAfter } from './packets.ts';
 
 /** The messages of each room, in order. */
 export type Table = Map<RoomId, Message[]>;
 
-export class Database implements Process<Packet> {
-  readonly #host: Host<Packet>;
+export class Database implements Process<ChannelPacket> {
+  readonly #host: Host<ChannelPacket>;
   readonly #storage: StableStorage<Table>;
   /** Includes the messages whose commit is still running. */
   readonly #table: Table;
@@ -20,7 +20,7 @@ export class Database implements Process<Packet> {
   /** The callbacks of the running commit, followed by those that wait for the next one. */
   readonly #commits: (() => void)[] = [];
 
-  constructor(host: Host<Packet>, storage: StableStorage<Table>) {
+  constructor(host: Host<ChannelPacket>, storage: StableStorage<Table>) {
     this.#host = host;
     this.#storage = storage;
     this.#table = storage.retrieved;
@@ -28,7 +28,7 @@ export class Database implements Process<Packet> {
     this.#committed = new Map(Array.from(this.#table, ([room, log]) => [room, [...log]]));
   }
 
-  receive(sender: NodeId, packet: Packet): void {
+  receive(sender: NodeId, packet: ChannelPacket): void {
     switch (packet.kind) {
       case 'insert':
         this.#insert(sender, packet);
@@ -69,7 +69,7 @@ export class Database implements Process<Packet> {
     });
   }
 
-  #insert(webServer: NodeId, post: PacketOf<'insert'>): void {
+  #insert(webServer: NodeId, post: ChannelPacketOf<'insert'>): void {
     const { client, room } = post;
     const added = post.items.filter(({ id }) => !this.isRetry(id));
     for (const { id } of added) this.#ids.add(id);

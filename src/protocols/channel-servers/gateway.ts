@@ -7,11 +7,11 @@ import { getOrCreate } from '../../base/maps.ts';
 import type { Host, NodeId, Process, RoomId } from '../../contract/index.ts';
 import { CachedRoom, cursorsOf } from './cached-room.ts';
 import { type Config, maxMissed, setHeartbeat } from './config.ts';
-import type { Packet, Range } from './packets.ts';
+import type { ChannelPacket, PositionRange } from './packets.ts';
 import { Ring } from './ring.ts';
 
-export class Gateway implements Process<Packet> {
-  readonly #host: Host<Packet>;
+export class ChannelGateway implements Process<ChannelPacket> {
+  readonly #host: Host<ChannelPacket>;
   readonly #config: Config;
   /** A random id of this process, so that clients notice a restart. */
   readonly #bootId: number;
@@ -20,7 +20,7 @@ export class Gateway implements Process<Packet> {
   readonly #batchedRooms = new Set<CachedRoom>();
   #ring: Ring;
 
-  constructor(host: Host<Packet>, config: Config) {
+  constructor(host: Host<ChannelPacket>, config: Config) {
     this.#host = host;
     this.#config = config;
     this.#bootId = Math.floor(host.random('boot') * 2 ** 32);
@@ -28,7 +28,7 @@ export class Gateway implements Process<Packet> {
     setHeartbeat(host, config.heartbeatUs, () => this.#heartbeat());
   }
 
-  receive(sender: NodeId, packet: Packet): void {
+  receive(sender: NodeId, packet: ChannelPacket): void {
     switch (packet.kind) {
       case 'ping': {
         const ranges = packet.cursors.map(({ room, cursor }) => this.#open(room).subscribe(sender, cursor));
@@ -49,7 +49,7 @@ export class Gateway implements Process<Packet> {
     return new Map(Array.from(this.#rooms, ([name, room]) => [name, room.messageIds()]));
   }
 
-  #append(range: Range): void {
+  #append(range: PositionRange): void {
     const room = this.#rooms.get(range.room);
     if (room === undefined) return;
     room.append(range);

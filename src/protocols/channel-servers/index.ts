@@ -12,9 +12,9 @@ import type { Protocol } from '../../contract/index.ts';
 import { settings } from './config.ts';
 import { layout } from './layout.ts';
 import { mutants } from './mutants.ts';
-import { codec, type Packet } from './packets.ts';
+import { type ChannelPacket, codec } from './packets.ts';
 
-export const channelServers: Protocol<Packet> = {
+export const channelServers: Protocol<ChannelPacket> = {
   name: 'channel-servers',
   summary: "A chat in the shape of Slack's: web servers, a database, channel servers on a hash ring, and gateways.",
   tiers: { database: { count: 1 }, ring: { count: 1 }, web: { count: 2 }, channel: { count: 3 } },

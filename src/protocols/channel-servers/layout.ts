@@ -7,23 +7,23 @@ import {
   withStableStorage,
 } from '../../contract/index.ts';
 import { ChannelServer } from './channel-server.ts';
-import { Client } from './client.ts';
-import type { Config, Timers } from './config.ts';
+import { ChannelClient } from './client.ts';
+import type { Config, TimerSettings } from './config.ts';
 import { Database, type Table } from './database.ts';
-import { Gateway } from './gateway.ts';
-import type { Packet } from './packets.ts';
+import { ChannelGateway } from './gateway.ts';
+import type { ChannelPacket } from './packets.ts';
 import { RingManager } from './ring.ts';
 import { WebServer } from './web-server.ts';
 
-const correctClasses = { Database, WebServer, ChannelServer, Client };
+const correctClasses = { Database, WebServer, ChannelServer, Client: ChannelClient };
 
 /** The classes that a mutant replaces. */
 export type Replacements = Partial<typeof correctClasses>;
 
-export function layout(topology: Topology, replacements: Replacements = {}): readonly NodeSpec<Packet>[] {
+export function layout(topology: Topology, replacements: Replacements = {}): readonly NodeSpec<ChannelPacket>[] {
   const classes = { ...correctClasses, ...replacements };
   const config = configOf(topology);
-  const instances = (prefix: string, ids: readonly number[], spec: Omit<NodeSpec<Packet>, 'name'>) =>
+  const instances = (prefix: string, ids: readonly number[], spec: Omit<NodeSpec<ChannelPacket>, 'name'>) =>
     ids.map((_, index) => ({ name: `${prefix}${index + 1}`, ...spec }));
   return [
     {
@@ -43,9 +43,9 @@ export function layout(topology: Topology, replacements: Replacements = {}): rea
       tier: 'channel',
       boot: (host) => new classes.ChannelServer(host, config),
     }),
-    ...instances('gw', config.gateways, { role: 'gateway', boot: (host) => new Gateway(host, config) }),
+    ...instances('gw', config.gateways, { role: 'gateway', boot: (host) => new ChannelGateway(host, config) }),
     ...roomsOfClients(topology).map(
-      (rooms, index): NodeSpec<Packet> => ({
+      (rooms, index): NodeSpec<ChannelPacket> => ({
         name: `c${index + 1}`,
         role: 'client',
         boot: (host) => new classes.Client(host, config, rooms),
@@ -69,7 +69,7 @@ function configOf({ tiers, gateways, settings }: Topology): Config {
     webServers: nextIds('web server', tiers.web),
     channelServers: nextIds('channel server', tiers.channel),
     gateways: nextIds('gateway', gateways),
-    ...(settings as Timers),
+    ...(settings as TimerSettings),
   };
 }
 

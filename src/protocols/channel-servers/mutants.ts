@@ -4,17 +4,17 @@ import { getOrCreate } from '../../base/maps.ts';
 import type { Message, MessageId, Mutant, NodeId, Protocol, RoomId } from '../../contract/index.ts';
 import type { CachedRoom } from './cached-room.ts';
 import { ChannelServer } from './channel-server.ts';
-import { Client } from './client.ts';
-import type { Cursor } from './cursor.ts';
+import { ChannelClient } from './client.ts';
+import type { TrackedCursor } from './cursor.ts';
 import { Database } from './database.ts';
 import { layout, type Replacements } from './layout.ts';
-import { lastIdOf, type Packet, type PacketOf, type Range } from './packets.ts';
+import { type ChannelPacket, type ChannelPacketOf, lastIdOf, type PositionRange } from './packets.ts';
 import { WebServer } from './web-server.ts';
 
-class ClientWithoutOrder extends Client {
+class ClientWithoutOrder extends ChannelClient {
   readonly #delivered = new Set<MessageId>();
 
-  protected override deliver(range: Range, cursor: Cursor): void {
+  protected override deliver(range: PositionRange, cursor: TrackedCursor): void {
     cursor.advance(range);
     for (const message of range.items) {
       if (!this.#delivered.has(message.id)) this.host.observe.delivered(range.room, 0, message);
@@ -23,14 +23,14 @@ class ClientWithoutOrder extends Client {
   }
 }
 
-class ClientWithoutRepair extends Client {
-  protected override deliver(range: Range, cursor: Cursor): void {
+class ClientWithoutRepair extends ChannelClient {
+  protected override deliver(range: PositionRange, cursor: TrackedCursor): void {
     cursor.position = Math.max(cursor.position, range.from - 1);
     super.deliver(range, cursor);
   }
 }
 
-class ClientWithoutBackoff extends Client {
+class ClientWithoutBackoff extends ChannelClient {
   protected override timeoutUs(): number {
     return this.config.retryUs;
   }
@@ -55,7 +55,7 @@ class ChannelServerWithoutPolling extends ChannelServer {
 
 /** Sends posts and reads to the room's channel server instead of the database. */
 class WriteBehindWebServer extends WebServer {
-  override receive(sender: NodeId, packet: Packet): void {
+  override receive(sender: NodeId, packet: ChannelPacket): void {
     if (packet.kind === 'post') {
       const { room, items } = packet;
       this.host.send(this.ring.ownerOf(room), { kind: 'insert', client: sender, room, items });
@@ -70,7 +70,7 @@ class WriteBehindChannelServer extends ChannelServer {
   /** A room takes requests once it has loaded this many messages from the database. */
   readonly #storedHeads = new Map<CachedRoom, number>();
 
-  override receive(sender: NodeId, packet: Packet): void {
+  override receive(sender: NodeId, packet: ChannelPacket): void {
     super.receive(sender, packet);
     if (packet.kind === 'subscribe') for (const { room } of packet.cursors) this.#fetchUnknownHead(room);
     const room = 'room' in packet ? this.rooms.get(packet.room) : undefined;
@@ -110,7 +110,7 @@ class WriteBehindChannelServer extends ChannelServer {
     this.host.send(this.config.database, { kind: 'fetch', client: 0, read: 0, room, from: 1, limit: 0 });
   }
 
-  #broadcast(webServer: NodeId, post: PacketOf<'insert'>, room: CachedRoom): void {
+  #broadcast(webServer: NodeId, post: ChannelPacketOf<'insert'>, room: CachedRoom): void {
     const ids = room.messageIds();
     const items = post.items.filter(({ id }) => !ids.includes(id));
     const range = { room: room.name, from: ids.length + 1, head: ids.length + items.length, items };
@@ -121,11 +121,14 @@ class WriteBehindChannelServer extends ChannelServer {
   }
 }
 
-function replacing(replacements: Replacements, declarations?: Partial<Protocol<Packet>>): Mutant<Packet>['apply'] {
+function replacing(
+  replacements: Replacements,
+  declarations?: Partial<Protocol<ChannelPacket>>,
+): Mutant<ChannelPacket>['apply'] {
   return (protocol) => ({ ...protocol, ...declarations, layout: (topology) => layout(topology, replacements) });
 }
 
-export const mutants: Readonly<Record<string, Mutant<Packet>>> = {
+export const mutants: Readonly<Record<string, Mutant<ChannelPacket>>> = {
   'deliver-on-arrival': {
     summary: 'A client shows each new message as it arrives, even if an earlier one is still missing.',
     breaks: ['ordered'],

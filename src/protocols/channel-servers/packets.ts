@@ -31,7 +31,7 @@ const cursors = list(roomCursor);
 /** Messages at positions `from`, `from + 1`, …; `head` is the newest position that the sender has. */
 const rangeFields = { room: text, from: u53, head: u53, items };
 const range = record(rangeFields);
-export type Range = ValueOf<typeof range>;
+export type PositionRange = ValueOf<typeof range>;
 
 const packets = {
   /** Client to web server: its oldest unacknowledged messages of a room, in order. */
@@ -64,11 +64,11 @@ const packets = {
   /** The answer to a fetch, on the same way back. */
   page: { client: u32, read: u53, ...rangeFields },
 };
-export type Packet = VariantsOf<typeof packets>;
-export type PacketOf<Kind extends Packet['kind']> = Extract<Packet, { kind: Kind }>;
+export type ChannelPacket = VariantsOf<typeof packets>;
+export type ChannelPacketOf<Kind extends ChannelPacket['kind']> = Extract<ChannelPacket, { kind: Kind }>;
 
 /** Returns at most `limit` messages of a room's log, beginning after position `cursor`. */
-export function rangeAfter(room: RoomId, log: readonly Message[], cursor: number, limit = maxItems): Range {
+export function rangeAfter(room: RoomId, log: readonly Message[], cursor: number, limit = maxItems): PositionRange {
   return { room, from: cursor + 1, head: log.length, items: log.slice(cursor, cursor + limit) };
 }
 
@@ -77,7 +77,7 @@ export function lastIdOf(post: { readonly items: readonly Message[] }): MessageI
   return post.items.at(-1)?.id ?? '';
 }
 
-export const codec: Codec<Packet> = {
+export const codec: Codec<ChannelPacket> = {
   ...framed(variants(packets)),
 
   key(packet) {

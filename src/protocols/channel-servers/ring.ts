@@ -8,7 +8,7 @@ import { getOrCreate } from '../../base/maps.ts';
 import { digest } from '../../contract/bytes/index.ts';
 import type { Host, NodeId, Process, RoomId } from '../../contract/index.ts';
 import { type Config, maxMissed, setHeartbeat } from './config.ts';
-import type { Packet } from './packets.ts';
+import type { ChannelPacket } from './packets.ts';
 
 /** With several points for each server, the rooms of a failed server spread over all others. */
 const pointsPerServer = 16;
@@ -50,10 +50,10 @@ export class Ring {
 }
 
 /** Takes a silent channel server off the ring, so that the others replace it, and puts it back when it returns. */
-export class RingManager implements Process<Packet> {
+export class RingManager implements Process<ChannelPacket> {
   readonly #missedHeartbeats: Map<NodeId, number>;
 
-  constructor(host: Host<Packet>, { channelServers, webServers, gateways, heartbeatUs }: Config) {
+  constructor(host: Host<ChannelPacket>, { channelServers, webServers, gateways, heartbeatUs }: Config) {
     this.#missedHeartbeats = new Map(channelServers.map((server) => [server, 0]));
     setHeartbeat(host, heartbeatUs, () => {
       for (const [server, missed] of this.#missedHeartbeats) this.#missedHeartbeats.set(server, missed + 1);
@@ -64,7 +64,7 @@ export class RingManager implements Process<Packet> {
     });
   }
 
-  receive(from: NodeId, packet: Packet): void {
+  receive(from: NodeId, packet: ChannelPacket): void {
     if (packet.kind === 'alive') this.#missedHeartbeats.set(from, 0);
   }
 

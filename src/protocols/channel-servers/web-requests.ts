@@ -6,20 +6,20 @@ import { itemAt } from '../../base/lists.ts';
 import { getOrCreate } from '../../base/maps.ts';
 import type { Host, Message, MessageId, NodeId, Operation, RoomId } from '../../contract/index.ts';
 import { backoffUs, type Config } from './config.ts';
-import { maxItems, type Packet, type PacketOf } from './packets.ts';
+import { type ChannelPacket, type ChannelPacketOf, maxItems } from './packets.ts';
 
 export class WebRequests {
-  readonly #host: Host<Packet>;
+  readonly #host: Host<ChannelPacket>;
   readonly #config: Config;
   /** The unacknowledged messages of each room. Only one post per room is in flight, which keeps the sender's order. */
   readonly #outboxes = new Map<RoomId, Message[]>();
   /** The requests in flight, by the name of their retry timer. */
-  readonly #inFlight = new Map<string, Packet>();
+  readonly #inFlight = new Map<string, ChannelPacket>();
   /** Selects the web server for a first attempt: the one that answered last. */
   #serverIndex: number;
   #isOnline: boolean;
 
-  constructor(host: Host<Packet>, config: Config, isOnline: boolean) {
+  constructor(host: Host<ChannelPacket>, config: Config, isOnline: boolean) {
     this.#host = host;
     this.#config = config;
     this.#serverIndex = host.id;
@@ -46,7 +46,7 @@ export class WebRequests {
     this.#send(`fetch.${read}`, { kind: 'fetch', client: this.#host.id, read, room, from, limit });
   }
 
-  receiveAck(server: NodeId, { room, lastId }: PacketOf<'ack'>): void {
+  receiveAck(server: NodeId, { room, lastId }: ChannelPacketOf<'ack'>): void {
     const outbox = this.#outboxes.get(room) ?? [];
     const count = outbox.findIndex(({ id }) => id === lastId) + 1;
     if (count === 0) return;
@@ -55,7 +55,7 @@ export class WebRequests {
     if (outbox.length > 0) this.#sendPost(room, outbox);
   }
 
-  receivePage(server: NodeId, { read, from, items, head }: PacketOf<'page'>): void {
+  receivePage(server: NodeId, { read, from, items, head }: ChannelPacketOf<'page'>): void {
     if (!this.#inFlight.has(`fetch.${read}`)) return;
     this.#complete(`fetch.${read}`, server);
     // The database keeps all messages, so the oldest position is 1.
@@ -66,7 +66,7 @@ export class WebRequests {
     this.#send(`post.${room}`, { kind: 'post', room, items: outbox.slice(0, maxItems) });
   }
 
-  #send(name: string, packet: Packet, failures = 0, serverIndex = this.#serverIndex): void {
+  #send(name: string, packet: ChannelPacket, failures = 0, serverIndex = this.#serverIndex): void {
     const { webServers } = this.#config;
     this.#inFlight.set(name, packet);
     if (!this.#isOnline) return;

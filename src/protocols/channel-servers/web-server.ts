@@ -4,21 +4,21 @@
  */
 import type { Host, NodeId, Process } from '../../contract/index.ts';
 import type { Config } from './config.ts';
-import type { Packet } from './packets.ts';
+import type { ChannelPacket } from './packets.ts';
 import { Ring } from './ring.ts';
 
-export class WebServer implements Process<Packet> {
-  protected readonly host: Host<Packet>;
+export class WebServer implements Process<ChannelPacket> {
+  protected readonly host: Host<ChannelPacket>;
   protected ring: Ring;
   readonly #database: NodeId;
 
-  constructor(host: Host<Packet>, { database, channelServers }: Config) {
+  constructor(host: Host<ChannelPacket>, { database, channelServers }: Config) {
     this.host = host;
     this.ring = new Ring(channelServers);
     this.#database = database;
   }
 
-  receive(sender: NodeId, packet: Packet): void {
+  receive(sender: NodeId, packet: ChannelPacket): void {
     const { send } = this.host;
     switch (packet.kind) {
       case 'post':

@@ -4,7 +4,14 @@
  */
 import { messageIdOf, messageOf } from '../../contract/bytes/index.ts';
 import type { Host, NodeId, Operation, Process, RoomId } from '../../contract/index.ts';
-import { type Change, type Changes, type Cursor, type Fetch, idOfChange, type Packet } from './packets.ts';
+import {
+  type ChangesPacket,
+  type ChatChange,
+  type ChatCursor,
+  type ChatPacket,
+  type Fetch,
+  idOfChange,
+} from './packets.ts';
 
 const heartbeatUs = 200_000;
 const retryUs = 300_000;
@@ -13,19 +20,19 @@ const maxSilentHeartbeats = 3;
 /** The most changes in one request. */
 const maxChanges = 50;
 
-export class Client implements Process<Packet> {
-  readonly #host: Host<Packet>;
+export class ChatServerClient implements Process<ChatPacket> {
+  readonly #host: Host<ChatPacket>;
   readonly #server: NodeId;
   /** Part of each request's id. Differs after each restart. */
   readonly #nonce: string;
   #requestCount = 0;
   /** Changes (messages, joins and leaves) and reads of the history that have no answer yet, in order. */
-  readonly #changes: Change[] = [];
+  readonly #changes: ChatChange[] = [];
   readonly #reads: Extract<Operation, { kind: 'read' }>[] = [];
   /** The request in flight: the first changes, or the first read. */
-  #request: Changes | Fetch | undefined;
+  #request: ChangesPacket | Fetch | undefined;
   /** By room, the position up to which this client has delivered. */
-  readonly #cursors = new Map<RoomId, Cursor>();
+  readonly #cursors = new Map<RoomId, ChatCursor>();
   /** Whether the user wants to be connected. */
   #isOnline = false;
   /** The boot id of the server process; undefined while disconnected. */
@@ -34,7 +41,7 @@ export class Client implements Process<Packet> {
   /** Whether a heartbeat is unanswered. A heartbeat also requests missing messages. */
   #isHeartbeatPending = false;
 
-  constructor(host: Host<Packet>, server: NodeId) {
+  constructor(host: Host<ChatPacket>, server: NodeId) {
     this.#host = host;
     this.#server = server;
     this.#nonce = `${host.id}.${Math.floor(host.random('nonce') * 2 ** 32)}`;
@@ -76,7 +83,7 @@ export class Client implements Process<Packet> {
     if (this.#request === undefined) this.#sendRequest();
   }
 
-  receive(_from: NodeId, packet: Packet): void {
+  receive(_from: NodeId, packet: ChatPacket): void {
     if (!this.#isOnline) return;
     switch (packet.kind) {
       case 'alive':
@@ -131,7 +138,7 @@ export class Client implements Process<Packet> {
    * Delivers the messages that come next, and asks for missing ones. The membership began after position `since`;
    * `head` is the position of the newest message for this client.
    */
-  #deliver({ room, since, from, items, head }: Extract<Packet, { kind: 'messages' }>): void {
+  #deliver({ room, since, from, items, head }: Extract<ChatPacket, { kind: 'messages' }>): void {
     const known = this.#cursors.get(room);
     // Sent for an earlier membership.
     if (known !== undefined && since < known.since) return;
@@ -153,7 +160,7 @@ export class Client implements Process<Packet> {
     this.#host.setTimer('retry', retryUs, () => this.#sendRequest());
   }
 
-  #nextRequest(): Changes | Fetch | undefined {
+  #nextRequest(): ChangesPacket | Fetch | undefined {
     const id = `${this.#nonce}.${this.#requestCount++}`;
     const [read] = this.#reads;
     if (read !== undefined) return { kind: 'fetch', id, room: read.room, from: read.from, limit: read.limit };
@@ -161,7 +168,7 @@ export class Client implements Process<Packet> {
     return { kind: 'changes', id, changes: this.#changes.slice(0, maxChanges) };
   }
 
-  #complete(request: Changes | Fetch, answer: Extract<Packet, { kind: 'ack' | 'page' }>): void {
+  #complete(request: ChangesPacket | Fetch, answer: Extract<ChatPacket, { kind: 'ack' | 'page' }>): void {
     const { observe } = this.#host;
     if (request.kind === 'changes') {
       for (const change of this.#changes.splice(0, request.changes.length)) {

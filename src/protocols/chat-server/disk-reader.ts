@@ -3,7 +3,7 @@ import { digest, InMemoryFile, messageIdOf } from '../../contract/bytes/index.ts
 import type { DiskReader, DurableMessage, LogSlot, MessageId, NodeId, RoomId } from '../../contract/index.ts';
 import { readBatches } from './log.ts';
 
-export class LogReader implements DiskReader {
+export class ChatDiskReader implements DiskReader {
   readonly #server: NodeId;
   readonly #file = new InMemoryFile();
   /** For each change in the log: the file offset at which its batch ends, and its message if it has one. */

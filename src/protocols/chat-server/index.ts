@@ -3,10 +3,10 @@
  * them from; clients retry until they are answered. Its mutant acknowledges before the sync, as many chat servers do.
  */
 import type { NodeSpec, Protocol, Topology } from '../../contract/index.ts';
-import { Client } from './client.ts';
-import { LogReader } from './disk-reader.ts';
+import { ChatServerClient } from './client.ts';
+import { ChatDiskReader } from './disk-reader.ts';
 import { logFile } from './log.ts';
-import { codec, type Packet } from './packets.ts';
+import { type ChatPacket, codec } from './packets.ts';
 import { Server, type ServerOptions } from './server.ts';
 
 const server = 1;
@@ -15,7 +15,7 @@ const server = 1;
 function layout(
   { clients, rooms }: Topology,
   acknowledgeAfter: ServerOptions['acknowledgeAfter'],
-): readonly NodeSpec<Packet>[] {
+): readonly NodeSpec<ChatPacket>[] {
   const members = new Map(rooms.map((room) => [room.name, room.members.map((number) => server + number)]));
   return [
     {
@@ -25,13 +25,13 @@ function layout(
       boot: (host) => new Server(host, { rooms: members, acknowledgeAfter }),
       initialFiles: () => new Map([[logFile, new Uint8Array(0)]]),
     },
-    ...Array.from({ length: clients }, (_, index): NodeSpec<Packet> => {
-      return { name: `c${index + 1}`, role: 'client', boot: (host) => new Client(host, server) };
+    ...Array.from({ length: clients }, (_, index): NodeSpec<ChatPacket> => {
+      return { name: `c${index + 1}`, role: 'client', boot: (host) => new ChatServerClient(host, server) };
     }),
   ];
 }
 
-export const chatServer: Protocol<Packet> = {
+export const chatServer: Protocol<ChatPacket> = {
   name: 'chat-server',
   summary: 'A small chat server: one process, one file, and clients that retry.',
   topologyOptions: [],
@@ -41,7 +41,7 @@ export const chatServer: Protocol<Packet> = {
   heartbeatsNeedTimers: true,
   observes: ['connected', 'disconnected', 'applied', 'memberJoined', 'memberLeft', 'readStarted', 'readReturned'],
   layout: (topology) => layout(topology, 'sync'),
-  diskReader: (node) => (node.role === 'replica' ? new LogReader(server) : undefined),
+  diskReader: (node) => (node.role === 'replica' ? new ChatDiskReader(server) : undefined),
   mutants: {
     'ack-before-sync': {
       summary: 'The server acknowledges and shows a message once it is written, and syncs it later.',

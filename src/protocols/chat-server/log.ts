@@ -4,30 +4,30 @@
  */
 import { ByteReader, ByteWriter, readFrame, writeFrame } from '../../contract/bytes/index.ts';
 import type { NodeId } from '../../contract/index.ts';
-import { type Changes, codec } from './packets.ts';
+import { type ChangesPacket, codec } from './packets.ts';
 
 export const logFile = 'changes';
 
-export interface LogEntry {
+export interface LoggedRequest {
   readonly client: NodeId;
-  readonly request: Changes;
+  readonly request: ChangesPacket;
 }
 
 /** Entries that were written together, at bytes `begin` (inclusive) to `end` (exclusive) of the file. */
-export interface Batch {
-  readonly entries: readonly LogEntry[];
+export interface WrittenBatch {
+  readonly entries: readonly LoggedRequest[];
   readonly begin: number;
   readonly end: number;
 }
 
-export function encodeBatch(entries: readonly LogEntry[]): Uint8Array {
+export function encodeBatch(entries: readonly LoggedRequest[]): Uint8Array {
   const writer = new ByteWriter();
   for (const { client, request } of entries) writer.u32(client).bytes(codec.encode(request));
   return writeFrame(writer.finish());
 }
 
 /** Reads batches from `offset` on, up to the first that is incomplete: a power loss can tear the last write. */
-export function* readBatches(bytes: Uint8Array, offset: number): Iterable<Batch> {
+export function* readBatches(bytes: Uint8Array, offset: number): Iterable<WrittenBatch> {
   let begin = offset;
   for (let frame = readFrame(bytes, begin); frame !== undefined; frame = readFrame(bytes, begin)) {
     yield { entries: decodeEntries(frame.payload), begin, end: frame.next };
@@ -35,9 +35,9 @@ export function* readBatches(bytes: Uint8Array, offset: number): Iterable<Batch>
   }
 }
 
-function decodeEntries(payload: Uint8Array): readonly LogEntry[] {
+function decodeEntries(payload: Uint8Array): readonly LoggedRequest[] {
   const reader = new ByteReader(payload);
-  const entries: LogEntry[] = [];
+  const entries: LoggedRequest[] = [];
   while (!reader.atEnd && !reader.failed) {
     const client = reader.u32();
     const request = codec.decode(reader.bytes());

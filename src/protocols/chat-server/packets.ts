@@ -21,15 +21,15 @@ const change = variants({
   join: { room: text, request: text },
   leave: { room: text, request: text },
 });
-export type Change = ValueOf<typeof change>;
+export type ChatChange = ValueOf<typeof change>;
 
-export function idOfChange(change: Change): string {
+export function idOfChange(change: ChatChange): string {
   return change.kind === 'message' ? messageIdOf(change.bytes) : change.request;
 }
 
 /** A client that joined `room` after position `since` has every message up to `cursor`. */
 const cursor = record({ room: text, since: u53, cursor: u53 });
-export type Cursor = ValueOf<typeof cursor>;
+export type ChatCursor = ValueOf<typeof cursor>;
 
 /** Messages at positions `from`, `from + 1`, …; `head` is the position of the room's newest message. */
 const range = { from: u53, head: u53, items: listToEnd(byteString) };
@@ -50,11 +50,11 @@ const packets = {
   /** Server to client: the answer to a fetch. */
   page: { id: text, ...range },
 };
-export type Packet = VariantsOf<typeof packets>;
-export type Changes = Extract<Packet, { kind: 'changes' }>;
-export type Fetch = Extract<Packet, { kind: 'fetch' }>;
+export type ChatPacket = VariantsOf<typeof packets>;
+export type ChangesPacket = Extract<ChatPacket, { kind: 'changes' }>;
+export type Fetch = Extract<ChatPacket, { kind: 'fetch' }>;
 
-export const codec: Codec<Packet> = {
+export const codec: Codec<ChatPacket> = {
   ...framed(variants(packets)),
 
   key(packet) {

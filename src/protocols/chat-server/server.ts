@@ -5,8 +5,8 @@
  */
 import { messageOf } from '../../contract/bytes/index.ts';
 import type { Host, NodeId, Process, RoomId } from '../../contract/index.ts';
-import { encodeBatch, type LogEntry, logFile, readBatches } from './log.ts';
-import { type Change, type Cursor, idOfChange, type Packet } from './packets.ts';
+import { encodeBatch, type LoggedRequest, logFile, readBatches } from './log.ts';
+import { type ChatChange, type ChatCursor, type ChatPacket, idOfChange } from './packets.ts';
 
 /** The most messages in one packet. */
 const packetMessages = 50;
@@ -32,8 +32,8 @@ export interface ServerOptions {
   readonly acknowledgeAfter: 'write' | 'sync';
 }
 
-export class Server implements Process<Packet> {
-  readonly #host: Host<Packet>;
+export class Server implements Process<ChatPacket> {
+  readonly #host: Host<ChatPacket>;
   readonly #acknowledgeAfter: ServerOptions['acknowledgeAfter'];
   readonly #rooms: Map<RoomId, Room>;
   /** A random id of this process, so that clients notice a restart. */
@@ -42,12 +42,12 @@ export class Server implements Process<Packet> {
   readonly #online = new Set<NodeId>();
   /** Ids of all requests that changed something. A client repeats a request until it is acknowledged. */
   readonly #requests = new Map<string, 'waiting' | 'acknowledged'>();
-  #waiting: LogEntry[] = [];
+  #waiting: LoggedRequest[] = [];
   #isRecovered = false;
   #isSaving = false;
   #fileBytes = 0;
 
-  constructor(host: Host<Packet>, { rooms, acknowledgeAfter }: ServerOptions) {
+  constructor(host: Host<ChatPacket>, { rooms, acknowledgeAfter }: ServerOptions) {
     this.#host = host;
     this.#acknowledgeAfter = acknowledgeAfter;
     this.#bootId = Math.floor(host.random('boot') * 2 ** 32);
@@ -60,7 +60,7 @@ export class Server implements Process<Packet> {
     this.#recover();
   }
 
-  receive(from: NodeId, packet: Packet): void {
+  receive(from: NodeId, packet: ChatPacket): void {
     // Packets that arrive during recovery are dropped; clients retry.
     if (!this.#isRecovered) return;
     switch (packet.kind) {
@@ -125,7 +125,7 @@ export class Server implements Process<Packet> {
     });
   }
 
-  #acknowledge(entries: readonly LogEntry[]): void {
+  #acknowledge(entries: readonly LoggedRequest[]): void {
     for (const entry of entries) {
       this.#applyRequest(entry);
       this.#host.send(entry.client, { kind: 'ack', id: entry.request.id });
@@ -133,12 +133,12 @@ export class Server implements Process<Packet> {
   }
 
   /** Applies the changes of a saved request. */
-  #applyRequest({ client, request }: LogEntry): void {
+  #applyRequest({ client, request }: LoggedRequest): void {
     this.#requests.set(request.id, 'acknowledged');
     for (const change of request.changes) this.#apply(client, change);
   }
 
-  #apply(client: NodeId, change: Change): void {
+  #apply(client: NodeId, change: ChatChange): void {
     const { observe } = this.#host;
     const { room } = change;
     const { messages, memberships } = this.#room(room);
@@ -157,7 +157,7 @@ export class Server implements Process<Packet> {
   }
 
   /** Sends the messages that a client lacks. Ignores cursors of earlier memberships. */
-  #sendMissing(client: NodeId, cursors: readonly Cursor[]): void {
+  #sendMissing(client: NodeId, cursors: readonly ChatCursor[]): void {
     const byRoom = new Map(cursors.map((cursor) => [cursor.room, cursor]));
     for (const [room, { memberships }] of this.#rooms) {
       const since = memberships.get(client)?.since ?? 0;

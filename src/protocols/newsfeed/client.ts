@@ -5,10 +5,10 @@
 
 import { messageOf } from '../../contract/bytes/index.ts';
 import type { Boot, MessageId, NodeId, RoomId } from '../../contract/index.ts';
-import type { Packet } from './packets.ts';
+import type { FeedPacket } from './packets.ts';
 
 /** `gateway` is the server that this client talks to. The result starts the client's process. */
-export function client(gateway: NodeId, initialRooms: readonly RoomId[]): Boot<Packet> {
+export function client(gateway: NodeId, initialRooms: readonly RoomId[]): Boot<FeedPacket> {
   return (host) => {
     const follows = new Set(initialRooms);
     const shown = new Map<RoomId, Set<MessageId>>();

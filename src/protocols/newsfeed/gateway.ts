@@ -4,18 +4,18 @@
  */
 
 import type { Boot, NodeId, RoomId } from '../../contract/index.ts';
-import type { Packet } from './packets.ts';
+import type { FeedPacket } from './packets.ts';
 
 /** `peers`: all gateways, this one included. `initialFollowers`: by room, the clients here that get its posts. */
 export function gateway(
   peers: readonly NodeId[],
   initialFollowers: ReadonlyMap<RoomId, readonly NodeId[]>,
-): Boot<Packet> {
+): Boot<FeedPacket> {
   return (host) => {
     const followers = new Map([...initialFollowers].map(([room, clients]) => [room, new Set(clients)]));
 
     const show = (room: RoomId, bytes: Uint8Array): void => {
-      const packet: Packet = { kind: 'show', room, bytes };
+      const packet: FeedPacket = { kind: 'show', room, bytes };
       for (const client of followers.get(room) ?? []) host.send(client, packet);
     };
 

@@ -6,9 +6,9 @@
 import { InvalidTopologyError, type NodeSpec, type Protocol } from '../../contract/index.ts';
 import { client } from './client.ts';
 import { gateway } from './gateway.ts';
-import { codec, type Packet } from './packets.ts';
+import { codec, type FeedPacket } from './packets.ts';
 
-export const newsfeed: Protocol<Packet> = {
+export const newsfeed: Protocol<FeedPacket> = {
   name: 'newsfeed',
   summary: 'Gossip, as in a social feed: messages have no order, and some get lost.',
   topologyOptions: ['gateways'],
@@ -22,7 +22,7 @@ export const newsfeed: Protocol<Packet> = {
     const gatewayIds = Array.from({ length: gateways }, (_, index) => index + 1);
     const clientIds = Array.from({ length: clients }, (_, index) => gateways + index + 1);
     const gatewayOf = (number: number) => ((number - 1) % gateways) + 1;
-    const nodes: NodeSpec<Packet>[] = gatewayIds.map((id) => {
+    const nodes: NodeSpec<FeedPacket>[] = gatewayIds.map((id) => {
       const followers = rooms.map(({ name, members }) => {
         const own = members.filter((number) => gatewayOf(number) === id);
         return [name, own.map((number) => clientIds[number - 1] as number)] as const;

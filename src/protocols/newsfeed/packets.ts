@@ -15,9 +15,9 @@ const format = variants({
   /** Client to gateway: adds the room to its feed, or removes it. */
   follow: { room: text, on: flag },
 });
-export type Packet = ValueOf<typeof format>;
+export type FeedPacket = ValueOf<typeof format>;
 
-export const codec: Codec<Packet> = {
+export const codec: Codec<FeedPacket> = {
   encode(packet) {
     const writer = new ByteWriter();
     format.write(writer, packet);

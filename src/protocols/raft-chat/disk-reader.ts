@@ -8,7 +8,7 @@ import { getOrCreate } from '../../base/maps.ts';
 import { digest, InMemoryFile, messageIdOf } from '../../contract/bytes/index.ts';
 import type { DiskReader, DurableMessage, LogSlot, MessageId, NodeId, RoomId } from '../../contract/index.ts';
 import { ConfigurationHistory, type VoterSets } from './state/configuration.ts';
-import { configurationOf, type Entry, messageOfEntry } from './state/entry.ts';
+import { configurationOf, type LogEntry, messageOfEntry } from './state/entry.ts';
 import { segmentNumber, snapshotIndex } from './storage/files.ts';
 import { LogReader } from './storage/log-reader.ts';
 import { noSnapshot, readSnapshot, type Snapshot, type SnapshotHeader, termInSnapshot } from './storage/snapshot.ts';
@@ -130,7 +130,7 @@ export class RoomsDiskReader implements DiskReader {
   }
 
   #newLogReader(): LogReader<DurableEntry> {
-    const add = (entry: Entry) => this.#add(entry);
+    const add = (entry: LogEntry) => this.#add(entry);
     return new LogReader({ base: this.#snapshotHeader.base, add, remove: (item: DurableEntry) => this.#remove(item) });
   }
 
@@ -143,13 +143,13 @@ export class RoomsDiskReader implements DiskReader {
     return undefined;
   }
 
-  #add(entry: Entry): DurableEntry {
+  #add(entry: LogEntry): DurableEntry {
     const { index, term } = entry;
     this.#configurations.append(index, configurationOf(entry));
     return { index, term, message: this.#addMessage(entry) };
   }
 
-  #addMessage({ index, term, body }: Entry): DurableMessage | undefined {
+  #addMessage({ index, term, body }: LogEntry): DurableMessage | undefined {
     const logged = messageOfEntry(body);
     if (logged === undefined) return undefined;
     const { room, bytes } = logged;

@@ -12,7 +12,7 @@ import {
   type RoomId,
   type Topology,
 } from '../../contract/index.ts';
-import { Client } from './client/client.ts';
+import { RaftChatClient } from './client/client.ts';
 import { ClientStoreReader } from './client/store.ts';
 import { commandsApplied } from './commands-applied.ts';
 import { RoomsDiskReader } from './disk-reader.ts';
@@ -25,10 +25,10 @@ import { hardStateFiles } from './storage/hard-state.ts';
 import { initialFiles } from './storage/recovery.ts';
 import { admits } from './wire/admits.ts';
 import { codec } from './wire/codec.ts';
-import type { Packet } from './wire/packets.ts';
+import type { RaftChatPacket } from './wire/packets.ts';
 
 /** A node whose disk the checker can read. */
-interface ReadableSpec extends NodeSpec<Packet> {
+interface ReadableSpec extends NodeSpec<RaftChatPacket> {
   readonly reader: () => DiskReader;
 }
 
@@ -40,7 +40,7 @@ interface Shard {
 }
 
 /** Node order: `s1r1`, `s1r2`, … with the shard's spares last, `s2r1`, …, then `gw1`, …, then clients. */
-function layoutWith(rules: Rules, topology: Topology): readonly NodeSpec<Packet>[] {
+function layoutWith(rules: Rules, topology: Topology): readonly NodeSpec<RaftChatPacket>[] {
   const settings = readSettings(topology);
   const { clients, gateways: gatewayCount, retention } = topology;
   if (![1, 3, 5, 7].includes(topology.replicas)) {
@@ -55,9 +55,9 @@ function layoutWith(rules: Rules, topology: Topology): readonly NodeSpec<Packet>
   const groups = shards.map(({ replicas }) => replicas);
   const shardReplicas = shards.map(({ shard, replicas }) => ({ shard, replicas }));
   // All clients share their options and their `boot`: there may be 100,000.
-  const bootOfClient = (isDurable: boolean): NodeSpec<Packet>['boot'] => {
+  const bootOfClient = (isDurable: boolean): NodeSpec<RaftChatPacket>['boot'] => {
     const options = { rules, settings, gateways, rooms, isDurable };
-    return (host) => new Client(host, options);
+    return (host) => new RaftChatClient(host, options);
   };
   const plainClient = { role: 'client', boot: bootOfClient(false) } as const;
   const durableClient = { role: 'client', boot: bootOfClient(true), reader: () => new ClientStoreReader() } as const;
@@ -78,14 +78,14 @@ function layoutWith(rules: Rules, topology: Topology): readonly NodeSpec<Packet>
         };
       });
     }),
-    ...gateways.map((_, nth): NodeSpec<Packet> => {
+    ...gateways.map((_, nth): NodeSpec<RaftChatPacket> => {
       return {
         name: `gw${nth + 1}`,
         role: 'gateway',
         boot: (host) => new Gateway(host, { rules, settings, shards: shardReplicas }),
       };
     }),
-    ...Array.from({ length: clients }, (_, nth): NodeSpec<Packet> | ReadableSpec => {
+    ...Array.from({ length: clients }, (_, nth): NodeSpec<RaftChatPacket> | ReadableSpec => {
       // The first `durable` clients store their deliveries on disk.
       return { name: `c${nth + 1}`, ...(nth < settings.durable ? durableClient : plainClient) };
     }),
@@ -109,7 +109,7 @@ function consecutive(first: number, count: number): readonly number[] {
   return Array.from({ length: count }, (_, nth) => first + nth);
 }
 
-function isReadable(node: NodeSpec<Packet>): node is ReadableSpec {
+function isReadable(node: NodeSpec<RaftChatPacket>): node is ReadableSpec {
   return 'reader' in node;
 }
 
@@ -154,7 +154,7 @@ const sometimes = [
 ];
 
 /** The protocol with these rules. */
-export function raftChatWith(rules: Rules): Protocol<Packet> {
+export function raftChatWith(rules: Rules): Protocol<RaftChatPacket> {
   return {
     name: 'raft-chat',
     summary: 'Chat over Raft shards, gateways and clients that retry and resume.',
@@ -213,4 +213,4 @@ export function raftChatWith(rules: Rules): Protocol<Packet> {
   };
 }
 
-export const raftChat: Protocol<Packet> = { ...raftChatWith(correctRules), mutants: mutants(raftChatWith) };
+export const raftChat: Protocol<RaftChatPacket> = { ...raftChatWith(correctRules), mutants: mutants(raftChatWith) };

@@ -24,11 +24,11 @@ import {
   skipsEqualWrites,
 } from './mutant-disks.ts';
 import { correctRules, type Rules } from './state/rules.ts';
-import type { Packet, PacketOf } from './wire/packets.ts';
+import type { PacketOf, RaftChatPacket } from './wire/packets.ts';
 
-type Boot = NodeSpec<Packet>['boot'];
+type Boot = NodeSpec<RaftChatPacket>['boot'];
 
-interface MutantEntry extends Pick<Mutant<Packet>, 'summary'> {
+interface MutantEntry extends Pick<Mutant<RaftChatPacket>, 'summary'> {
   /** The bug must violate at least one of these guarantees. Default: `lossProperties`. */
   readonly breaks?: readonly string[];
   readonly rules?: Partial<Rules>;
@@ -313,15 +313,18 @@ const table: Readonly<Record<string, MutantEntry>> = {
 };
 
 /** The mutants, by name. `raftChatWith` builds the protocol with the given rules. */
-export function mutants(raftChatWith: (rules: Rules) => Protocol<Packet>): Readonly<Record<string, Mutant<Packet>>> {
-  const asMutant = ({ breaks = lossProperties, rules, wrap, ...described }: MutantEntry): Mutant<Packet> => ({
+export function mutants(
+  raftChatWith: (rules: Rules) => Protocol<RaftChatPacket>,
+): Readonly<Record<string, Mutant<RaftChatPacket>>> {
+  const asMutant = ({ breaks = lossProperties, rules, wrap, ...described }: MutantEntry): Mutant<RaftChatPacket> => ({
     ...described,
     breaks,
     apply(protocol) {
       const { layout } = raftChatWith({ ...correctRules, assert: () => {}, ...rules });
       if (wrap === undefined) return { ...protocol, layout };
       const [role, wrapBoot] = wrap;
-      const wrapSpec = (spec: NodeSpec<Packet>) => (spec.role === role ? { ...spec, boot: wrapBoot(spec.boot) } : spec);
+      const wrapSpec = (spec: NodeSpec<RaftChatPacket>) =>
+        spec.role === role ? { ...spec, boot: wrapBoot(spec.boot) } : spec;
       return { ...protocol, layout: (topology) => layout(topology).map(wrapSpec) };
     },
   });
@@ -338,7 +341,7 @@ function acceptsStaleConnection(boot: Boot): Boot {
       host.observe.delivered(room, position, message);
     };
     const inner = boot({ ...host, observe: { ...host.observe, delivered } });
-    const asNextPage = (packet: PacketOf<'page'>): Packet => {
+    const asNextPage = (packet: PacketOf<'page'>): RaftChatPacket => {
       const from = (lastDelivered.get(packet.page.room) ?? packet.page.from - 1) + 1;
       return { ...packet, ...epoch, page: { ...packet.page, from } };
     };
@@ -385,7 +388,7 @@ function onDisk(wrapDisk: (disk: Disk) => Disk): (boot: Boot) => Boot {
 }
 
 /** A process that does not draw the random number `name`, but computes it. The result is at least 0 and below 1. */
-function withComputedRandom(name: string, compute: (host: Host<Packet>) => number): (boot: Boot) => Boot {
+function withComputedRandom(name: string, compute: (host: Host<RaftChatPacket>) => number): (boot: Boot) => Boot {
   return (boot) => (host) =>
     boot({ ...host, random: (drawn) => (drawn === name ? compute(host) : host.random(drawn)) });
 }
@@ -415,7 +418,7 @@ function expiresByWallClock(boot: Boot): Boot {
 function acceptsStaleResponses(boot: Boot): Boot {
   return (host) => {
     let own = { nonce: 0, connectionNumber: 0 };
-    const send: Host<Packet>['send'] = (to, packet) => {
+    const send: Host<RaftChatPacket>['send'] = (to, packet) => {
       if (packet.kind === 'hello') own = { nonce: packet.nonce, connectionNumber: packet.connectionNumber };
       host.send(to, packet);
     };
@@ -448,7 +451,7 @@ function acceptsStaleAcks(boot: Boot): Boot {
 function mixesUpPages(boot: Boot): Boot {
   return (host) => {
     const asked = new Map<RoomId, number>();
-    const send: Host<Packet>['send'] = (to, packet) => {
+    const send: Host<RaftChatPacket>['send'] = (to, packet) => {
       if (packet.kind === 'fetch') asked.set(packet.room, packet.from);
       host.send(to, packet);
     };
@@ -460,7 +463,10 @@ function mixesUpPages(boot: Boot): Boot {
   };
 }
 
-function withReceive(inner: Process<Packet>, receive: Process<Packet>['receive']): Process<Packet> {
+function withReceive(
+  inner: Process<RaftChatPacket>,
+  receive: Process<RaftChatPacket>['receive'],
+): Process<RaftChatPacket> {
   return {
     receive,
     perform: (operation) => inner.perform?.(operation),

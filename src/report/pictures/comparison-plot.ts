@@ -7,7 +7,7 @@ import { line } from 'd3-shape';
 import { itemAt } from '../../base/lists.ts';
 import type { Verdict } from '../../judge/index.ts';
 import { formatAverage, shortDuration } from '../format.ts';
-import type { Row, ScenarioComparison } from '../scenario-comparison/rows.ts';
+import type { ScenarioComparison, ScenarioRow } from '../scenario-comparison/rows.ts';
 import type { ComparisonSummary } from '../scenario-comparison/summary.ts';
 import { verdictStyles } from '../text.ts';
 import { truncateMiddle, widestOf } from '../width.ts';
@@ -28,7 +28,7 @@ import type { Color } from './style.ts';
 interface Series {
   readonly name: string;
   readonly mark: 'dot' | 'ring' | 'limit';
-  figureOf(row: Row): number | null;
+  figureOf(row: ScenarioRow): number | null;
 }
 
 interface Panel {
@@ -40,7 +40,7 @@ interface Panel {
 
 /** A row, at its place on the horizontal axis. */
 interface Place {
-  readonly row: Row;
+  readonly row: ScenarioRow;
   readonly x: number;
   readonly label: string;
   /** The row of the table, as a sentence. */

@@ -29,7 +29,7 @@ import type { FindingChats } from './chats/finding-chats.ts';
 import { chatsOfTrace } from './chats/of-trace.ts';
 import { type DiagramData, type Level, levels, type Row, type Span } from './diagram-data.ts';
 import { payloadOf } from './payloads.ts';
-import { type Draft, Narrator } from './rows.ts';
+import { type DraftRow, Narrator } from './rows.ts';
 import { spansOf } from './spans.ts';
 import { statesOf } from './states.ts';
 
@@ -109,7 +109,7 @@ interface RecordedRun {
  */
 interface Placed {
   readonly index: number;
-  readonly draft: Draft;
+  readonly draft: DraftRow;
   readonly step?: TimelineStep;
 }
 
@@ -262,7 +262,7 @@ function placeStep(step: TimelineStep, entries: readonly TraceEntry[], narrator:
   const { index, event, atUs, mark } = step;
   const label = sentenceOf(step);
   if (index === undefined) {
-    const draft: Draft = { event, atUs, node: 0, kind: mark ?? 'step', level: 'timeline', label, messageIds: [] };
+    const draft: DraftRow = { event, atUs, node: 0, kind: mark ?? 'step', level: 'timeline', label, messageIds: [] };
     return { index: entries.findLastIndex((entry) => entry.event <= event) + 0.5, draft, step };
   }
   const row = narrator.rowOf(index);
@@ -315,9 +315,9 @@ const omittedPayload = '(left out, to limit the size of the report)';
  * Formats payloads until their total length reaches `maxLength`. The payloads of timeline events go first, then the
  * other traffic. Within each group, small payloads go first, so that one large download cannot displace many requests.
  */
-function payloadsOf(placed: readonly Placed[], maxLength: number): ReadonlyMap<Draft, string> {
-  const payloads = new Map<Draft, string>();
-  const sizeOf = ({ content }: Draft) => (content instanceof Uint8Array ? content.length : 0);
+function payloadsOf(placed: readonly Placed[], maxLength: number): ReadonlyMap<DraftRow, string> {
+  const payloads = new Map<DraftRow, string>();
+  const sizeOf = ({ content }: DraftRow) => (content instanceof Uint8Array ? content.length : 0);
   const latestFirst = placed.map(({ draft }) => draft).reverse();
   const drafts = latestFirst.toSorted((one, other) => sizeOf(one) - sizeOf(other));
   let room = maxLength;

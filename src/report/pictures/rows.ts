@@ -18,7 +18,7 @@ import type { Level, Row } from './diagram-data.ts';
  * An unfinished row. It still has node ids instead of columns, a trace entry index as `counterpart`, and an unformatted
  * payload.
  */
-export interface Draft extends Omit<Row, 'payload'> {
+export interface DraftRow extends Omit<Row, 'payload'> {
   readonly content?: unknown;
   readonly isWebSocket?: boolean;
 }
@@ -63,7 +63,7 @@ export class Narrator {
     return undefined;
   }
 
-  rowOf(index: number): Draft {
+  rowOf(index: number): DraftRow {
     const entry = itemAt(this.#graph.entries, index);
     const sent = this.#graph.writtenAt(index);
     if (sent !== undefined) return this.#arrowOf(entry, sent);
@@ -83,7 +83,7 @@ export class Narrator {
     };
   }
 
-  outputOf({ event, atUs, node }: TraceEntry, line: string): Draft {
+  outputOf({ event, atUs, node }: TraceEntry, line: string): DraftRow {
     const messageIds = [...new Set(this.#graph.idsIn(line))];
     return {
       event,
@@ -97,7 +97,7 @@ export class Narrator {
     };
   }
 
-  #arrowOf({ event, atUs }: TraceEntry, transfer: Transfer): Draft {
+  #arrowOf({ event, atUs }: TraceEntry, transfer: Transfer): DraftRow {
     const { from, to, ids, content, readIndex } = transfer;
     const messageIds = [...new Set(ids)];
     const text = shorten(textOf(this.#graph, transfer).trim(), maxLabelLength) || '(white space)';

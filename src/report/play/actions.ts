@@ -36,7 +36,7 @@ const actionSchema = z.strictObject({
   edits: z.array(z.array(editSchema).max(100)).max(2),
 });
 
-export type Edit = z.infer<typeof editSchema>;
+export type PlayEdit = z.infer<typeof editSchema>;
 export type Action = z.infer<typeof actionSchema>;
 
 const linkSchema = z.strictObject({ setup: name, actions: z.array(actionSchema).max(maxActions) });

@@ -12,7 +12,7 @@ export interface Point {
 }
 
 /** `x` and `y` are the centre of the node. */
-export interface Place extends Point {
+export interface NodePlace extends Point {
   readonly name: string;
   readonly width: number;
   readonly row: number;
@@ -40,12 +40,12 @@ const gapLimits = { min: 38, max: 150 };
 const margin = 6;
 const pointDistance = 2;
 
-export class Layout {
+export class SceneLayout {
   readonly height: number;
-  readonly rows: readonly (readonly Place[])[];
+  readonly rows: readonly (readonly NodePlace[])[];
   readonly #width: number;
   readonly #gap: number;
-  readonly #places: ReadonlyMap<string, Place>;
+  readonly #places: ReadonlyMap<string, NodePlace>;
   readonly #routes = new Map<string, Route>();
 
   /** `tiers` has the names of the nodes, from top to bottom. */
@@ -70,7 +70,7 @@ export class Layout {
     this.#places = new Map(this.rows.flat().map((place) => [place.name, place]));
   }
 
-  placeOf(node: string): Place {
+  placeOf(node: string): NodePlace {
     return defined(this.#places.get(node), 'the place of a node');
   }
 
@@ -83,13 +83,13 @@ export class Layout {
     });
   }
 
-  #lineBetween(from: Place, to: Place): readonly Point[] {
+  #lineBetween(from: NodePlace, to: NodePlace): readonly Point[] {
     if (from.row === to.row) return this.#arch(from, to);
     return from.row > to.row ? this.#climb(from, to) : this.#climb(to, from).toReversed();
   }
 
   /** A longer arch is higher, so that the links of a row stay apart. */
-  #arch(from: Place, to: Place): readonly Point[] {
+  #arch(from: NodePlace, to: NodePlace): readonly Point[] {
     const { length } = itemAt(this.rows, from.row);
     const share = Math.abs(to.x - from.x) / (this.#width - this.#width / length);
     const lowest = maxPacketSize.height / 2 + 2;
@@ -99,7 +99,7 @@ export class Layout {
     return curve({ x: from.x, y }, { x: to.x, y }, y - height / 0.75);
   }
 
-  #climb(lower: Place, upper: Place): readonly Point[] {
+  #climb(lower: NodePlace, upper: NodePlace): readonly Point[] {
     const points: Point[] = [];
     let last: Point = { x: lower.x, y: lower.y - nodeHeight / 2 };
     const goTo = (next: Point) => {
@@ -117,7 +117,7 @@ export class Layout {
   }
 
   /** The place with the shortest detour at which a link can pass the row, with room for a packet if there is any. */
-  #passageNear(fromX: number, toX: number, row: readonly Place[]): number {
+  #passageNear(fromX: number, toX: number, row: readonly NodePlace[]): number {
     const lefts = [0, ...row.map(({ x, width }) => x + width / 2)];
     const rights = [...row.map(({ x, width }) => x - width / 2), this.#width];
     const passages = lefts.map((left, index) => {
@@ -160,7 +160,7 @@ function curve(from: Point, to: Point, controlY: number): readonly Point[] {
   });
 }
 
-function packetCovers(packet: Point, node: Place): boolean {
+function packetCovers(packet: Point, node: NodePlace): boolean {
   return (
     Math.abs(packet.x - node.x) < (maxPacketSize.width + node.width) / 2 &&
     Math.abs(packet.y - node.y) < (maxPacketSize.height + nodeHeight) / 2

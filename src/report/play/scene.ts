@@ -9,7 +9,7 @@ import type { ChartData } from '../pictures/chart.ts';
 import type { ChatEvent } from '../pictures/chats/chat.ts';
 import type { DiagramData, Span } from '../pictures/diagram-data.ts';
 import type { Tile } from '../tiles.ts';
-import type { Edit } from './actions.ts';
+import type { PlayEdit } from './actions.ts';
 
 export const drawingLimits = { nodes: 32, events: 30_000 };
 
@@ -17,7 +17,7 @@ export const drawingLimits = { nodes: 32, events: 30_000 };
 export const savedFolder = 'failures';
 
 export interface PageData {
-  readonly setups: readonly Setup[];
+  readonly setups: readonly MenuEntry[];
   /** The source code of the user's protocol. Empty for a built-in protocol. */
   readonly modules: readonly ProtocolModule[];
   readonly workerCode: string;
@@ -36,7 +36,7 @@ export function decodeInfinity(_key: string, value: unknown): unknown {
  * One entry of the page's protocol menu: one run, or two side by side. Each run includes the hash (digest) that it had
  * in Node, so that the page can check that the browser reproduces it.
  */
-export interface Setup {
+export interface MenuEntry {
   readonly name: string;
   readonly summary: string;
   readonly runs: readonly BaseRun[];
@@ -55,7 +55,7 @@ export interface WorkerRequest {
   /** Each reply carries this id, so that the page can ignore replies to earlier requests. */
   readonly id: number;
   readonly base: BaseRun;
-  readonly edits: readonly Edit[];
+  readonly edits: readonly PlayEdit[];
   readonly modules: PageData['modules'];
 }
 
@@ -108,7 +108,7 @@ export interface Picture {
   readonly eventTimesUs: readonly number[];
   readonly nodes: readonly SceneNode[];
   readonly flights: readonly Flight[];
-  readonly outages: readonly Outage[];
+  readonly outages: readonly SceneOutage[];
   readonly elections: readonly Election[];
   readonly guarantees: readonly Tile[];
   readonly chart: ChartData;
@@ -151,7 +151,7 @@ export interface Flight extends Instant {
   readonly answersRead: boolean;
 }
 
-export interface Outage extends Instant {
+export interface SceneOutage extends Instant {
   readonly kind: Span['kind'];
   /** The affected nodes. For a link fault, these are the senders. */
   readonly nodes: readonly string[];

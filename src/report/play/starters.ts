@@ -10,7 +10,7 @@ import { registry } from '../../search/load/built-in-protocols.ts';
 import { caseOfSeed } from '../../search/load/generated.ts';
 import { chooseProtocol, type PreparedScenario, prepare } from '../../search/load/prepare.ts';
 import { baseRunOf } from './base-run.ts';
-import type { Setup } from './scene.ts';
+import type { MenuEntry } from './scene.ts';
 
 const healAtUs = 4_500_000;
 
@@ -32,15 +32,15 @@ export function prepareStarter(
   return prepared;
 }
 
-export function starterSetupOf(prepared: PreparedScenario): Setup {
+export function starterSetupOf(prepared: PreparedScenario): MenuEntry {
   const given = { ...caseOfSeed(prepared, prepared.scenario.seed), healAtUs };
   const summary = 'Can you break a guarantee? Select a node or a packet, inject a fault, and press Play.';
   return { name: prepared.code.name, summary, runs: [baseRunOf(prepared, given)] };
 }
 
-export function shippedSetups(set?: readonly string[]): readonly Setup[] {
+export function shippedSetups(set?: readonly string[]): readonly MenuEntry[] {
   const singles = Array.from(registry.keys(), (name) => starterSetupOf(prepareStarter(name, set)));
-  const pair: Setup = {
+  const pair: MenuEntry = {
     name: 'newsfeed and raft-chat',
     summary: 'Both chats get the same faults. Select gw2, crash it, and press Play.',
     runs: singles.filter(({ name }) => name === 'newsfeed' || name === 'raft-chat').flatMap(({ runs }) => runs),

@@ -20,11 +20,11 @@ export interface ScenarioComparison {
   readonly set: readonly string[];
   /** The values of the rows whose verdict is `passed`. */
   readonly passing: readonly string[];
-  readonly rows: readonly Row[];
+  readonly rows: readonly ScenarioRow[];
 }
 
 /** A figure is null if the row's runs have not measured it. */
-export interface Row {
+export interface ScenarioRow {
   /** The key's value as the user wrote it, or the protocol's name. */
   readonly value: string;
   /** The value in its smallest unit. Null unless all values are numbers, or quantities of one kind. */
@@ -75,7 +75,7 @@ export function scenarioComparisonOf(
   return { scenario: itemAt(results, 0).scenario.suite.name, key, set, passing, rows };
 }
 
-function rowOf(result: VariantResult, number: number | null, files: FailureFiles): Row {
+function rowOf(result: VariantResult, number: number | null, files: FailureFiles): ScenarioRow {
   const { verdict, questions, entries, counters } = result.scenario;
   const { runs, digest, slowestDelivery, latencyUs, deliveriesByDeadline, busiestNode, packets } = counters;
   const { hasDeliveryDeadline, deliveryUs } = result.variant.prepared.scenario.deadlines;
@@ -107,7 +107,7 @@ function rowOf(result: VariantResult, number: number | null, files: FailureFiles
   };
 }
 
-function endOf({ report }: VariantResult): Row['ended'] {
+function endOf({ report }: VariantResult): ScenarioRow['ended'] {
   if (report.errors.length > 0 || report.bug !== null) return 'error';
   return report.ended === 'interrupted' ? 'interrupted' : 'done';
 }

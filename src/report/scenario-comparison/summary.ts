@@ -13,7 +13,7 @@ import { loadText } from '../latency.ts';
 import { hasOnlyShortRun, nextStepOf } from '../search-verdict.ts';
 import { type Fact, fact, mergeFacts } from '../summary.ts';
 import { verdictStyles } from '../text.ts';
-import type { Row, ScenarioComparison } from './rows.ts';
+import type { ScenarioComparison, ScenarioRow } from './rows.ts';
 
 export interface ComparisonSummary {
   /** The heading of the values, such as `gateways`. */
@@ -35,7 +35,7 @@ export interface TableRow {
 }
 
 /** A cell is null if the row lacks that figure. */
-const figures: readonly { readonly heading: string; cellOf(row: Row): string | null }[] = [
+const figures: readonly { readonly heading: string; cellOf(row: ScenarioRow): string | null }[] = [
   { heading: 'half within', cellOf: ({ latencyUs }) => latencyUs && shortDuration(latencyUs.p50) },
   { heading: '99% within', cellOf: ({ latencyUs }) => latencyUs && shortDuration(latencyUs.p99) },
   { heading: 'on time', cellOf: ({ onTimePercent }) => (onTimePercent === null ? null : `${onTimePercent}%`) },
@@ -76,14 +76,14 @@ function shortNameOf(key: string): string {
   return /[^.]+(\.\d+)*$/.exec(key)?.[0] ?? key;
 }
 
-function outcomeOf({ verdict, ended, findings }: Row): string {
+function outcomeOf({ verdict, ended, findings }: ScenarioRow): string {
   if (verdict === 'inconclusive') return ended === 'done' ? verdict : ended;
   const shown = findings.filter(verdict === 'failed' ? failsSearch : isWaived);
   const names = shown.map((each) => (isWaived(each) ? `${each.status}: ` : '') + kindInWords(each.kind));
   return [...new Set(names)].join(', ');
 }
 
-function isWaived({ status }: Row['findings'][number]): boolean {
+function isWaived({ status }: ScenarioRow['findings'][number]): boolean {
   return status === 'known' || status === 'expected';
 }
 
@@ -111,7 +111,7 @@ const predicates = [
 ] as const;
 
 /** A row with a waived finding has passed, but the reader must not take its value for a good one. */
-function predicateOf({ verdict, ended, findings }: Row): (typeof predicates)[number] {
+function predicateOf({ verdict, ended, findings }: ScenarioRow): (typeof predicates)[number] {
   if (verdict === 'failed') return 'fails';
   if (verdict === 'inconclusive') return ended === 'error' ? 'has an error' : 'is inconclusive';
   if (findings.some(({ status }) => status === 'expected')) return 'has its expected findings';

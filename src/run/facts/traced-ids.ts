@@ -2,7 +2,7 @@
  * The evidence of a finding may show messages that the finding does not name. A complete trace has all of them. The
  * trace of a long run must know them before it is recorded, so they are chosen here, from the checker's history.
  */
-import type { MessageRecord, Receiver, Room } from '../../checker/index.ts';
+import type { MessageRecord, Receiver, RoomRecord } from '../../checker/index.ts';
 import type { FindingKind, MessageId, NodeId } from '../../contract/index.ts';
 import type { Finding } from '../../judge/index.ts';
 import type { Execution } from '../execution.ts';
@@ -45,7 +45,7 @@ function stalledMessageOf(node: NodeId, { rooms, queries }: Messages): MessageRe
   );
 }
 
-function backlogOf({ messages }: Readonly<Room>, receiver: Receiver) {
+function backlogOf({ messages }: Readonly<RoomRecord>, receiver: Receiver) {
   const own = messages.filter(({ sender }) => sender === receiver.node);
   const ofOthers = messages.filter(({ sender }) => sender !== receiver.node);
   const unreceived = ofOthers.slice(ofOthers.findLastIndex((message) => receiver.deliveries.has(message)) + 1);

@@ -19,12 +19,12 @@ import {
 import { allowsMissedMessages, type Guarantees, type MessageId, type NodeId } from '../../contract/index.ts';
 import type { Doubt, DoubtCause } from '../../judge/index.ts';
 import { findLoneSenders } from './echoes.ts';
-import { type Limits, LogEnds } from './ends.ts';
+import { LogEnds, type LogLimits } from './ends.ts';
 import { defaultRoom } from './line.ts';
 import type { Recording } from './recording.ts';
 import { deliveriesOfNode, findUnplaced } from './unplaced.ts';
 
-interface Settings extends Limits {
+interface Settings extends LogLimits {
   readonly guarantees: Guarantees;
   readonly isComplete: boolean;
   /** Messages are in flight when the log begins. */

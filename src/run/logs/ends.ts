@@ -5,10 +5,10 @@
 
 import { itemAt, partitionPoint } from '../../base/lists.ts';
 import { getOrCreate } from '../../base/maps.ts';
-import type { MessageChecker, MessageRecord, Miss, Path, Receiver, Room } from '../../checker/index.ts';
+import type { DeliveryPath, MessageChecker, MessageRecord, Miss, Receiver, RoomRecord } from '../../checker/index.ts';
 import type { Recording } from './recording.ts';
 
-export interface Limits {
+export interface LogLimits {
   readonly checksLatency: boolean;
   readonly latencyLimitUs: number;
   readonly recoveryLimitUs: number;
@@ -29,11 +29,11 @@ interface Progress {
 export class LogEnds {
   readonly #recording: Recording;
   readonly #checker: MessageChecker;
-  readonly #limits: Limits;
-  readonly #progress = new Map<Receiver | Room, Progress>();
+  readonly #limits: LogLimits;
+  readonly #progress = new Map<Receiver | RoomRecord, Progress>();
 
   /** The checker must have recorded the whole log. */
-  constructor(recording: Recording, checker: MessageChecker, limits: Limits) {
+  constructor(recording: Recording, checker: MessageChecker, limits: LogLimits) {
     this.#recording = recording;
     this.#checker = checker;
     this.#limits = limits;
@@ -53,7 +53,7 @@ export class LogEnds {
    * Whether the message had to arrive before this event. A fault on its path gives the system the recovery limit. False
    * if the log has no clock.
    */
-  isDueBy(path: Path, seq: number): boolean {
+  isDueBy(path: DeliveryPath, seq: number): boolean {
     const { latencyLimitUs, recoveryLimitUs } = this.#limits;
     const { faults } = this.#checker;
     const atUs = this.#recording.timeUsOf(seq);
@@ -149,7 +149,7 @@ export class LogEnds {
   }
 
   /** Whether the receiver's file goes on for more than the latency limit after its last delivery. */
-  hasFallenSilent(path: Path): boolean {
+  hasFallenSilent(path: DeliveryPath): boolean {
     const { lastDeliverySeq } = this.#progressOf(path);
     return lastDeliverySeq >= 0 && this.isOldInOwnFile(lastDeliverySeq);
   }
@@ -159,7 +159,7 @@ export class LogEnds {
     return this.#shareBefore(miss.message.sentSeq) < 0.5 || this.hasFallenSilent(miss);
   }
 
-  #progressOf({ receivers, message: { room } }: Path): Progress {
+  #progressOf({ receivers, message: { room } }: DeliveryPath): Progress {
     const key = receivers.length === 1 ? itemAt(receivers, 0) : room;
     return getOrCreate(this.#progress, key, () => progressOf(receivers));
   }
@@ -196,6 +196,6 @@ function progressOf(receivers: readonly Receiver[]): Progress {
 }
 
 /** Without a clock, up to 20 messages may be in flight at once, but in a short log not most of them. */
-function maxInFlightOf({ messages }: Room): number {
+function maxInFlightOf({ messages }: RoomRecord): number {
   return Math.min(20, Math.max(5, messages.length / 2));
 }

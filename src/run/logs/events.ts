@@ -5,7 +5,7 @@
 import { getOrCreate } from '../../base/maps.ts';
 import type { Causes, HistoryEvent } from '../../checker/index.ts';
 import { causesOf } from './causes.ts';
-import type { EventKind } from './line.ts';
+import type { LineKind } from './line.ts';
 import type { Recording } from './recording.ts';
 
 /** The `seq` of events that the log implies, and that happened before its first line. */
@@ -18,11 +18,11 @@ export interface LogCompleteness {
   readonly coversStart: boolean;
 }
 
-const outcomeKinds: readonly EventKind[] = ['acknowledged', 'rejected', 'unknown'];
-const requestKinds: readonly EventKind[] = ['broadcast', 'edit', 'delete'];
-const senderKinds: readonly EventKind[] = [...requestKinds, ...outcomeKinds];
-const readKinds: readonly EventKind[] = ['read', 'read-failed'];
-const memberKinds: readonly EventKind[] = [
+const outcomeKinds: readonly LineKind[] = ['acknowledged', 'rejected', 'unknown'];
+const requestKinds: readonly LineKind[] = ['broadcast', 'edit', 'delete'];
+const senderKinds: readonly LineKind[] = [...requestKinds, ...outcomeKinds];
+const readKinds: readonly LineKind[] = ['read', 'read-failed'];
+const memberKinds: readonly LineKind[] = [
   'delivered',
   'listed',
   'joined',
@@ -119,7 +119,7 @@ function roomsByNode(recording: Recording, seqs: readonly number[]): ReadonlyMap
   return rooms;
 }
 
-function* linesOf(recording: Recording, isWanted: (kind: EventKind) => boolean): Iterable<HistoryEvent> {
+function* linesOf(recording: Recording, isWanted: (kind: LineKind) => boolean): Iterable<HistoryEvent> {
   for (let seq = 0; seq < recording.length; seq++) if (isWanted(recording.kindOf(seq))) yield eventAt(recording, seq);
 }
 

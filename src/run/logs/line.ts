@@ -190,12 +190,12 @@ export type HistoryLine = z.infer<typeof lineSchema>;
 /** A line as it is written to a log, before parsing fills in the defaults. */
 export type WrittenLine = z.input<typeof lineSchema>;
 
-export type EventKind = HistoryLine['event'];
+export type LineKind = HistoryLine['event'];
 
-export type LineOf<Kind extends EventKind> = Extract<HistoryLine, { event: Kind }>;
+export type LineOf<Kind extends LineKind> = Extract<HistoryLine, { event: Kind }>;
 
 /** The fields of a line, before they are checked. */
-export type Fields = Readonly<Record<string, unknown>>;
+export type LineFields = Readonly<Record<string, unknown>>;
 
 /** ISO 8601, also with the space of RFC 3339 (section 5.6), and with the zones that Postgres and Python write. */
 const timePattern = /^(\d{4}-\d\d-\d\d)[T ](\d\d:\d\d(?::\d\d)?)(?:[.,](\d+))? ?(?:(Z|UTC)|([+-]\d\d):?(\d\d)?)?$/i;
@@ -220,7 +220,7 @@ function timeUsOfText(time: unknown): number {
  * The time that winston calls `timestamp`. On a line without a logger's `level`, that field may be the time of the
  * message instead, and sorting by it would hide a wrong order.
  */
-export function loggerTimeOf({ level, timestamp }: Fields): string | undefined {
+export function loggerTimeOf({ level, timestamp }: LineFields): string | undefined {
   return level !== undefined && typeof timestamp === 'string' ? timestamp : undefined;
 }
 
@@ -255,7 +255,7 @@ export interface LineMistake {
 export const exampleLine = 'a line looks like {"event":"delivered","node":"alice","message":"m1"}';
 
 /** Returns the event, or what is wrong with its fields. `fields.event` must be one of `eventKinds`. */
-export function parseEvent(fields: Fields): HistoryLine | LineMistake {
+export function parseEvent(fields: LineFields): HistoryLine | LineMistake {
   const parsed = lineSchema.safeParse(fields);
   if (parsed.success) return parsed.data;
   return { message: describeMistake(fields, itemAt(parsed.error.issues, 0)), remedy: exampleLine };
@@ -272,7 +272,7 @@ export function quoteLargeIntegers(json: string): string {
   return json.replace(stringOrNumber, (token) => (largeInteger.test(token) ? `"${token}"` : token));
 }
 
-function describeMistake(fields: Fields, issue: z.core.$ZodIssue): string {
+function describeMistake(fields: LineFields, issue: z.core.$ZodIssue): string {
   const field = String(issue.path[0]);
   const found = fields[field];
   if (found === undefined) return `"${field}" is missing`;

@@ -12,18 +12,18 @@ import { didYouMean, quoteValue } from '../../scenario/values/wording.ts';
 import {
   eventKinds,
   exampleLine,
-  type Fields,
   type HistoryLine,
+  type LineFields,
   type LineMistake,
   parseEvent,
   quoteLargeIntegers,
 } from './line.ts';
 
 export type LoggedLine =
-  | { readonly kind: 'event'; readonly event: HistoryLine; readonly fields: Fields }
+  | { readonly kind: 'event'; readonly event: HistoryLine; readonly fields: LineFields }
   | { readonly kind: 'mistake'; readonly mistake: LineMistake }
   /** A line of plain text has no fields. */
-  | { readonly kind: 'other'; readonly fields: Fields };
+  | { readonly kind: 'other'; readonly fields: LineFields };
 
 const kinds: ReadonlySet<unknown> = new Set(eventKinds);
 
@@ -31,7 +31,7 @@ const ownLineRemedy = "if this is the application's own line, filter it out, for
 
 /** `text` is one line, without white space at its ends. */
 export function readLine(text: string): LoggedLine {
-  let data: Fields | undefined;
+  let data: LineFields | undefined;
   try {
     data = objectIn(text);
   } catch (error) {
@@ -57,18 +57,18 @@ function mistakeOf(message: string, remedy: string): LoggedLine {
 }
 
 /** Undefined if the text is not one JSON object. @throws JsonDepthError */
-function objectIn(text: string): Fields | undefined {
+function objectIn(text: string): LineFields | undefined {
   if (!text.startsWith('{')) return undefined;
   try {
-    return parseJson(quoteLargeIntegers(text)) as Fields;
+    return parseJson(quoteLargeIntegers(text)) as LineFields;
   } catch (error) {
     if (error instanceof JsonDepthError) throw error;
     return undefined;
   }
 }
 
-function fieldsOf(value: unknown): Fields | undefined {
-  if (isMapping(value)) return value as Fields;
+function fieldsOf(value: unknown): LineFields | undefined {
+  if (isMapping(value)) return value as LineFields;
   try {
     return typeof value === 'string' ? objectIn(value.trim()) : undefined;
   } catch {
@@ -82,7 +82,7 @@ function fieldsOf(value: unknown): Fields | undefined {
  */
 const wrappers = ['metadata', 'message', 'msg'];
 
-function unwrapped(data: Fields): Fields {
+function unwrapped(data: LineFields): LineFields {
   if (data.event !== undefined) return data;
   let fields = data;
   for (const key of wrappers) {
@@ -93,7 +93,7 @@ function unwrapped(data: Fields): Fields {
 }
 
 /** Many languages write a missing field as null. Only `state` may be any JSON, so there null is a value. */
-function withoutNulls(fields: Fields): Fields {
+function withoutNulls(fields: LineFields): LineFields {
   if (!Array.isArray(fields.messages) && !Object.values(fields).includes(null)) return fields;
   const present = (entries: object) =>
     Object.fromEntries(Object.entries(entries).filter(([key, value]) => value !== null || key === 'state'));
@@ -116,7 +116,7 @@ function hasTwoMessages(json: string): boolean {
 }
 
 /** Finds an event with a misspelled name or key, or one that lies inside another field. */
-function findDisguisedEvent(fields: Fields): LoggedLine | undefined {
+function findDisguisedEvent(fields: LineFields): LoggedLine | undefined {
   const isValidAs = (event: unknown) => 'event' in parseEvent({ ...fields, event });
   const { event } = fields;
   if (typeof event === 'string') {
@@ -137,13 +137,13 @@ function findDisguisedEvent(fields: Fields): LoggedLine | undefined {
 }
 
 /** Whether a valid event lies in the value, at any depth, or as JSON in a text. `outer` may have some of its fields. */
-function holdsEvent(value: unknown, outer: Fields): boolean {
+function holdsEvent(value: unknown, outer: LineFields): boolean {
   if (typeof value === 'string') {
     const json = value.slice(value.indexOf('{'), value.lastIndexOf('}') + 1);
     return json.includes('event') && holdsEvent(fieldsOf(json), outer);
   }
   if (typeof value !== 'object' || value === null) return false;
-  const inner = value as Fields;
+  const inner = value as LineFields;
   if (kinds.has(inner.event) && 'event' in parseEvent(withoutNulls({ ...outer, ...inner }))) return true;
   return Object.values(inner).some((each) => holdsEvent(each, outer));
 }
@@ -159,7 +159,7 @@ function isMisspelling(word: string, correct: string): boolean {
 }
 
 /** The mistake of a skipped line that has a `node`, and the id of a message as its `message`. */
-export function mistakeOfUnknownEvent({ event }: Fields): LineMistake {
+export function mistakeOfUnknownEvent({ event }: LineFields): LineMistake {
   const message =
     event === undefined
       ? '"event" is missing'

@@ -1,9 +1,15 @@
 /** Lists what a log has not exercised, each with the reason. A message that may be missing is a doubt instead. */
 
 import { getOrCreate } from '../../base/maps.ts';
-import { exemptions, type MessageCounts, type MessageRecord, nameOfMessage, type Room } from '../../checker/index.ts';
+import {
+  exemptions,
+  type MessageCounts,
+  type MessageRecord,
+  nameOfMessage,
+  type RoomRecord,
+} from '../../checker/index.ts';
 import type { Guarantees, Violation } from '../../contract/index.ts';
-import type { EventKind } from './line.ts';
+import type { LineKind } from './line.ts';
 import type { Recording } from './recording.ts';
 
 interface Settings {
@@ -13,7 +19,7 @@ interface Settings {
 }
 
 interface Checked {
-  readonly rooms: readonly Readonly<Room>[];
+  readonly rooms: readonly Readonly<RoomRecord>[];
   readonly counts: MessageCounts;
   readonly findings: readonly Violation[];
 }
@@ -166,7 +172,7 @@ function gapsOfChanges(recording: Recording): readonly Gap[] {
  * its rooms is named with each other room.
  */
 function findSilentNodes(recording: Recording, { rooms, findings }: Checked, isComplete: boolean): readonly string[] {
-  const nodesWith = (...kinds: EventKind[]) => recording.seqsOf(kinds).map((seq) => recording.nodeOf(seq));
+  const nodesWith = (...kinds: LineKind[]) => recording.seqsOf(kinds).map((seq) => recording.nodeOf(seq));
   // The checker leaves out some deliveries, such as those to a client that is no member. So this reads the lines.
   const receiversByRoom = new Map<string, Set<number>>();
   for (let seq = 0; seq < recording.length; seq++) {
@@ -193,7 +199,7 @@ function findSilentNodes(recording: Recording, { rooms, findings }: Checked, isC
   return [...names];
 }
 
-function hasUnacknowledgedEcho({ messages }: Readonly<Room>): boolean {
+function hasUnacknowledgedEcho({ messages }: Readonly<RoomRecord>): boolean {
   return messages.some(({ hasLateEcho, outcome }) => hasLateEcho && outcome === undefined);
 }
 

@@ -11,11 +11,11 @@ import type { ScenarioError } from '../../scenario/index.ts';
 import { quoteValue } from '../../scenario/values/wording.ts';
 import {
   defaultRoom,
-  type EventKind,
   eventKinds,
   exampleLine,
-  type Fields,
   type HistoryLine,
+  type LineFields,
+  type LineKind,
   type LineMistake,
   type LineOf,
   loggerTimeOf,
@@ -112,7 +112,7 @@ export class Recording {
   /** The last `options` line of the log. It states the guarantees and other settings of the check. */
   options: LineOf<'options'> | undefined;
   #latestUs = 0;
-  readonly #counts = new Map<EventKind, number>();
+  readonly #counts = new Map<LineKind, number>();
   readonly #kinds = integers();
   readonly #nodes = integers();
   readonly #rooms = integers();
@@ -235,7 +235,7 @@ export class Recording {
   }
 
   kindOf(seq: number) {
-    return eventKinds[this.#kinds.get(seq)] as Exclude<EventKind, 'options'>;
+    return eventKinds[this.#kinds.get(seq)] as Exclude<LineKind, 'options'>;
   }
 
   /** Returns the number of the event's node, or a negative number if its line names no node. */
@@ -361,7 +361,7 @@ export class Recording {
     return undefined;
   }
 
-  #add(parsed: HistoryLine, fields: Fields, location: SourceLocation): LineMistake | undefined {
+  #add(parsed: HistoryLine, fields: LineFields, location: SourceLocation): LineMistake | undefined {
     if (parsed.event === 'options') {
       this.options = parsed;
       const wrong = findContradiction(parsed);
@@ -488,13 +488,13 @@ export class Recording {
   }
 
   /** The events of these kinds, in order. */
-  seqsOf(kinds: readonly EventKind[]): readonly number[] {
+  seqsOf(kinds: readonly LineKind[]): readonly number[] {
     const seqs: number[] = [];
     for (let seq = 0; seq < this.length; seq++) if (kinds.includes(this.kindOf(seq))) seqs.push(seq);
     return seqs;
   }
 
-  countOf(kind: EventKind): number {
+  countOf(kind: LineKind): number {
     return this.#counts.get(kind) ?? 0;
   }
 }

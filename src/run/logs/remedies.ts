@@ -1,6 +1,6 @@
 /** An incomplete log can make a correct system look wrong. This file suggests how to fix the logging in such cases. */
 import type { Violation } from '../../contract/index.ts';
-import type { EventKind } from './line.ts';
+import type { LineKind } from './line.ts';
 import type { Recording } from './recording.ts';
 
 /** Returns advice on what to log, or undefined if the logging is unlikely to have caused the finding. */
@@ -8,7 +8,7 @@ export function findRemedy(recording: Recording, finding: Violation): string | u
   const { kind, check, messageId = '', related, event, nodes, room } = finding;
   const [node = -1] = nodes;
   const name = recording.nodes.texts[node];
-  const hasEarlier = (wanted: EventKind, message?: number) => {
+  const hasEarlier = (wanted: LineKind, message?: number) => {
     for (let seq = 0; seq < Math.min(event, recording.length); seq++) {
       if (recording.nodeOf(seq) !== node || recording.kindOf(seq) !== wanted) continue;
       if (

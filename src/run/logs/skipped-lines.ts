@@ -3,7 +3,7 @@
 import { shorten } from '../../base/cut.ts';
 import type { ScenarioError, SourceLocation } from '../../scenario/errors.ts';
 import { errorAt } from '../../scenario/errors.ts';
-import type { Fields } from './line.ts';
+import type { LineFields } from './line.ts';
 import { mistakeOfUnknownEvent } from './logger-lines.ts';
 
 /** Some loggers put each line's text into `event`, so there may be as many names as lines. */
@@ -17,7 +17,7 @@ export class SkippedLines {
   /** For each `message`, the first line that has it beside a `node`. winston gives each line a `message`. */
   readonly #byMessage = new Map<string, { readonly location: SourceLocation; readonly event: unknown }>();
 
-  add({ event, node, message }: Fields, location: SourceLocation): void {
+  add({ event, node, message }: LineFields, location: SourceLocation): void {
     this.count++;
     if (typeof event === 'string' && this.eventNames.size < maxEventNames)
       this.eventNames.add(shorten(event, maxNameLength));

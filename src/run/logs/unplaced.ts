@@ -4,7 +4,7 @@
  */
 
 import { groupBy, partitionPoint } from '../../base/lists.ts';
-import type { MessageRecord, Receiver, Room } from '../../checker/index.ts';
+import type { MessageRecord, Receiver, RoomRecord } from '../../checker/index.ts';
 import type { NodeId } from '../../contract/index.ts';
 import type { LogEnds } from './ends.ts';
 import type { Recording } from './recording.ts';
@@ -26,7 +26,7 @@ interface Search {
 }
 
 /** Yields one message for each such client. A search for all would take the product of clients and messages. */
-export function* findUnplaced(room: Readonly<Room>, search: Search): Iterable<Lack> {
+export function* findUnplaced(room: Readonly<RoomRecord>, search: Search): Iterable<Lack> {
   const { recording, ends, isUnfinished, needsSubscription, isExpected } = search;
   const isOneFile = recording.files.length === 1;
   if (isOneFile && isUnfinished) return;

@@ -12,15 +12,15 @@ import { assert } from '../../base/assert.ts';
 import type { TierLoads } from '../counters/tier-loads.ts';
 import { findNotReady, watchStartup } from '../setup/startup.ts';
 import type { Steps } from '../steps.ts';
-import type { Symptom } from '../stuck.ts';
+import type { StuckSymptom } from '../stuck.ts';
 import { type Probes, probeGapUs } from './probes.ts';
 import type { StalledMessageWatch } from './stalled-messages.ts';
-import type { Wait, WaitContext } from './wait.ts';
+import type { RecoveryWait, WaitContext } from './wait.ts';
 
 export interface RecoveryOptions extends WaitContext {
   readonly maxVirtualUs: number;
   readonly loads: Pick<TierLoads, 'onProbesEnd'>;
-  readonly wait: Wait;
+  readonly wait: RecoveryWait;
   readonly stalledMessages: StalledMessageWatch;
 }
 
@@ -36,7 +36,7 @@ export type Recovery =
   | { readonly outcome: 'timed-out' }
   | { readonly outcome: 'probes-failed'; readonly probes: Probes }
   /** A program does not become ready or keeps crashing, or the nodes of a protocol are overloaded. */
-  | { readonly outcome: 'down'; readonly symptom: Symptom };
+  | { readonly outcome: 'down'; readonly symptom: StuckSymptom };
 
 /** The caller must call `endProbes` afterwards, even if it abandons this generator. */
 export function* awaitRecovery(options: RecoveryOptions, rules: RecoveryRules): Steps<Recovery> {
@@ -61,8 +61,8 @@ export function endProbes({ wait, loads }: RecoveryOptions): void {
 }
 
 /** Waits until `isDone`, or until a program is in a crash loop. A timeout during an overload counts as `down` too. */
-export function* awaitUnlessDown(wait: Wait, isDone: () => boolean): Steps<Recovery> {
-  let symptom: Symptom | undefined;
+export function* awaitUnlessDown(wait: RecoveryWait, isDone: () => boolean): Steps<Recovery> {
+  let symptom: StuckSymptom | undefined;
   const hasEnded = yield* wait.until(() => {
     if (isDone()) return true;
     symptom = wait.findCrashLoop();

@@ -12,7 +12,7 @@ import type { NodeId } from '../../contract/index.ts';
 import { formatDuration } from '../../scenario/index.ts';
 import type { SimNode } from '../../simulator/index.ts';
 import type { Backlog, BacklogSample } from '../result.ts';
-import type { Symptom } from '../stuck.ts';
+import type { StuckSymptom } from '../stuck.ts';
 import type { RecoveryContext } from './context.ts';
 import { isUnsubscribed } from './probes.ts';
 
@@ -113,7 +113,7 @@ export class BacklogWatch {
    * Attributes the symptom to the node that has been overloaded longest. Returns undefined if no node is
    * overloaded now.
    */
-  explain(symptom: Symptom): Symptom | undefined {
+  explain(symptom: StuckSymptom): StuckSymptom | undefined {
     const { nowUs } = this.#context.simulator;
     const busyUsOf = ({ node }: Watched) => nowUs - (node.capacity?.busySinceUs(nowUs) ?? nowUs);
     const [worst] = this.#watched.toSorted((one, other) => busyUsOf(other) - busyUsOf(one));

@@ -3,10 +3,10 @@
  * room if the system is a protocol, or if the fresh clients could not read it.
  */
 import { itemAt } from '../../base/lists.ts';
-import type { Room } from '../../checker/index.ts';
+import type { RoomRecord } from '../../checker/index.ts';
 import type { Message, NodeId, Operation, Property, RoomId } from '../../contract/index.ts';
 import { uniformBelow } from '../../simulator/random/index.ts';
-import type { Symptom } from '../stuck.ts';
+import type { StuckSymptom } from '../stuck.ts';
 import { wrapOneBased } from '../workload/choices.ts';
 import { describeStall, type RecoveryContext } from './context.ts';
 
@@ -63,7 +63,7 @@ export class FinalRead implements Property {
   }
 
   /** Stops waiting. Returns the symptom of an unanswered read, unless damage beyond the fault model explains it. */
-  giveUp(): Symptom | undefined {
+  giveUp(): StuckSymptom | undefined {
     const pending = new Set(this.#awaited());
     const symptom = this.#symptomOf(pending);
     for (const { read, node, room } of symptom === undefined ? [] : this.#pending.values()) {
@@ -74,7 +74,7 @@ export class FinalRead implements Property {
     return symptom;
   }
 
-  #symptomOf(pending: ReadonlySet<number>): Symptom | undefined {
+  #symptomOf(pending: ReadonlySet<number>): StuckSymptom | undefined {
     const { simulator, requests, checker } = this.#context;
     // A client may run its reads one after another. So if one of its reads is exempt, because storage has more damage
     // than the protocol claims to tolerate, all its later reads are exempt too.
@@ -136,14 +136,14 @@ export class FinalRead implements Property {
     });
   }
 
-  #readingMembers(room: Readonly<Room>): readonly NodeId[] {
+  #readingMembers(room: Readonly<RoomRecord>): readonly NodeId[] {
     const { simulator } = this.#context;
     const canRead = (node: NodeId) => room.receiverOf(node)?.state === 'member' && simulator.node(node).handles('read');
     return room.clients.filter(canRead);
   }
 
   /** Picks a random client to read the room. If that client cannot read it, picks the next member that can. */
-  #drawMember(room: Readonly<Room>, stuckNodes: readonly NodeId[]) {
+  #drawMember(room: Readonly<RoomRecord>, stuckNodes: readonly NodeId[]) {
     const { simulator, clients } = this.#context;
     const working = this.#readingMembers(room).filter((node) => !stuckNodes.includes(node));
     const readers = working.sort((a, b) => a - b);

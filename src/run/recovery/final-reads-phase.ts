@@ -17,7 +17,7 @@ import { formatDuration } from '../../scenario/index.ts';
 import type { FinalReader, ReadBack, SimNode } from '../../simulator/index.ts';
 import type { FinalReads } from '../result.ts';
 import type { Steps } from '../steps.ts';
-import type { Symptom } from '../stuck.ts';
+import type { StuckSymptom } from '../stuck.ts';
 import { awaitUnlessDown } from './await-recovery.ts';
 import type { RecoveryContext } from './context.ts';
 import type { FinalRead } from './final-read.ts';
@@ -25,7 +25,7 @@ import { awaitReaders, FreshClient, type ReaderContext } from './fresh-client.ts
 import { InstanceReaders } from './instance-readers.ts';
 import { awaitQuietTime } from './quiet-time.ts';
 import { compareStates } from './states.ts';
-import type { Wait } from './wait.ts';
+import type { RecoveryWait } from './wait.ts';
 
 const downtimeUs = 100_000;
 
@@ -37,7 +37,7 @@ const leakWaitUs = 1_000_000;
 
 export interface FinalReadsOptions extends RecoveryContext {
   readonly readBack: ReadBack;
-  readonly wait: Wait;
+  readonly wait: RecoveryWait;
   /** The scenario's `final-reads.crash`. */
   readonly hasFinalCrash: boolean;
   readonly maxVirtualUs: number;
@@ -72,7 +72,7 @@ export class FinalReadsPhase {
   }
 
   /** Runs the final reads. Returns a symptom if the system does not recover from the crash of all servers. */
-  *run(recover: Recover): Steps<Symptom | undefined> {
+  *run(recover: Recover): Steps<StuckSymptom | undefined> {
     const { checker, hasFinalCrash, readBack, wait } = this.#context;
     this.#unusedReaders = [...readBack.finalReaders()];
     this.hasBegun = this.#unusedReaders.length > 0;
@@ -149,7 +149,7 @@ export class FinalReadsPhase {
    * Crashes all servers and sends probe messages. Clients keep running, so the checker treats this crash as an ordinary
    * fault.
    */
-  *#crashAndProbe(recover: Recover): Steps<Symptom | undefined> {
+  *#crashAndProbe(recover: Recover): Steps<StuckSymptom | undefined> {
     const { simulator, maxVirtualUs } = this.#context;
     const notReady = yield* this.#restartServers();
     if (notReady !== undefined) return notReady;
@@ -162,7 +162,7 @@ export class FinalReadsPhase {
     return undefined;
   }
 
-  *#crashAndRead(): Steps<Symptom | undefined> {
+  *#crashAndRead(): Steps<StuckSymptom | undefined> {
     const { checker, wait } = this.#context;
     // First wait for pending deliveries. A probe message may have been acknowledged during the reads, and members
     // receive nothing after the crash.
@@ -187,7 +187,7 @@ export class FinalReadsPhase {
     }
   }
 
-  *#restartServers(): Steps<Symptom | undefined> {
+  *#restartServers(): Steps<StuckSymptom | undefined> {
     const { simulator, heal, wait } = this.#context;
     this.firstCrashUs = Math.min(this.firstCrashUs, simulator.nowUs);
     const servers = this.#crashableServers;
@@ -209,7 +209,7 @@ export class FinalReadsPhase {
    * Reads the history with a new client after the crash of all servers. These rooms could be read before the crash, so
    * an empty history now means data loss, unless the client itself keeps failing.
    */
-  *#readAfterCrash(): Steps<Symptom | undefined> {
+  *#readAfterCrash(): Steps<StuckSymptom | undefined> {
     const { simulator, checker, heal } = this.#context;
     const rooms = [...this.#readRooms];
     const finalReader = this.#takeReader();
@@ -227,7 +227,7 @@ export class FinalReadsPhase {
     return undefined;
   }
 
-  #symptomOfSilence({ node, status }: FinalReader, room: RoomId): Symptom {
+  #symptomOfSilence({ node, status }: FinalReader, room: RoomId): StuckSymptom {
     const { simulator, heal } = this.#context;
     const silence = `the fresh client ${simulator.node(node).name} delivered no message of ${room}`;
     const notes = status.lastFailure === undefined ? [] : [`its ${status.lastFailure}`];

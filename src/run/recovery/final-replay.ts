@@ -5,7 +5,7 @@
  * nothing.
  */
 
-import type { Read, Room } from '../../checker/index.ts';
+import type { Read, RoomRecord } from '../../checker/index.ts';
 import { hasServersBesidePeers } from '../../contract/groups.ts';
 import type { Model, NodeId } from '../../contract/index.ts';
 import { mayFail } from '../../scenario/faults/faulty-nodes.ts';
@@ -48,14 +48,17 @@ function needsReplay({ simulator, checker, damage, guarantees, scenario }: Final
   return claimsHistory && mustWork && hasServerCrashed && scenario.model.failures === 'crash-recovery';
 }
 
-function peerToRestart({ clients }: Readonly<Room>, { simulator, scenario }: FinalReplayOptions): SimNode | undefined {
+function peerToRestart(
+  { clients }: Readonly<RoomRecord>,
+  { simulator, scenario }: FinalReplayOptions,
+): SimNode | undefined {
   const running = clients.map((id) => simulator.node(id)).filter(({ state, retired }) => state === 'up' && !retired);
   const withoutFiles = running.filter(({ disk }) => disk.isEmpty);
   return withoutFiles.find((peer) => mayFail([peer], simulator.participants, scenario.model.faulty));
 }
 
 /** Returns the peer's deliveries since its restart. Undefined if the peer has reported that it resumes from a cursor. */
-function replayOf(node: NodeId, room: Readonly<Room>, startedSeq: number): Read | undefined {
+function replayOf(node: NodeId, room: Readonly<RoomRecord>, startedSeq: number): Read | undefined {
   const deliveries = room.receiverOf(node)?.incarnation?.deliveries;
   if (deliveries === undefined) return undefined;
   const items = deliveries.messages().map(({ id }) => ({ message: id }));

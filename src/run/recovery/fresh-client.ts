@@ -9,7 +9,7 @@ import type { FinalReader } from '../../simulator/index.ts';
 import type { Steps } from '../steps.ts';
 import type { RecoveryContext } from './context.ts';
 import type { FinalRead } from './final-read.ts';
-import type { Wait } from './wait.ts';
+import type { RecoveryWait } from './wait.ts';
 
 /** How long a client that does not handle `read` listens for duplicates, once it has the whole history. */
 const duplicatesWaitUs = 2_000_000;
@@ -25,11 +25,11 @@ const firstTimeoutUs = 4_000_000;
 
 export interface ReaderContext extends RecoveryContext {
   readonly finalRead: FinalRead;
-  readonly wait: Wait;
+  readonly wait: RecoveryWait;
 }
 
 /** Waits until all readers are done, or none of them makes progress. `onPoll` may finish some of them early. */
-export function* awaitReaders(wait: Wait, readers: readonly FreshClient[], onPoll = () => {}): Steps {
+export function* awaitReaders(wait: RecoveryWait, readers: readonly FreshClient[], onPoll = () => {}): Steps {
   yield* wait.until(() => {
     onPoll();
     for (const reader of readers) reader.poll();

@@ -7,16 +7,16 @@ import { itemAt, lastOf } from '../../base/lists.ts';
 import { formatDuration } from '../../scenario/index.ts';
 import type { SimNode, Simulator } from '../../simulator/index.ts';
 import type { Steps } from '../steps.ts';
-import type { Symptom } from '../stuck.ts';
-import type { Wait } from './wait.ts';
+import type { StuckSymptom } from '../stuck.ts';
+import type { RecoveryWait } from './wait.ts';
 
 export type Drain =
   | { readonly outcome: 'idle' }
   | { readonly outcome: 'saturated'; readonly nodes: readonly SimNode[] }
-  | { readonly outcome: 'growing'; readonly symptom: Symptom };
+  | { readonly outcome: 'growing'; readonly symptom: StuckSymptom };
 
 /** Waits until each node with a capacity has been idle once. */
-export function* awaitDrain(simulator: Simulator, wait: Wait): Steps<Drain> {
+export function* awaitDrain(simulator: Simulator, wait: RecoveryWait): Steps<Drain> {
   const startUs = simulator.nowUs;
   const paced = simulator.participants.filter(({ pacer }) => pacer !== undefined);
   if (paced.length === 0) return { outcome: 'idle' };

@@ -11,7 +11,7 @@ import { itemAt } from '../../base/lists.ts';
 import type { NodeId } from '../../contract/index.ts';
 import { formatDuration } from '../../scenario/index.ts';
 import type { EventSampler } from '../../simulator/index.ts';
-import type { Symptom } from '../stuck.ts';
+import type { StuckSymptom } from '../stuck.ts';
 import type { RecoveryContext } from './context.ts';
 
 const secondUs = 1_000_000;
@@ -48,7 +48,7 @@ interface Timestamp {
 export interface LoopHooks {
   /** Whether the run is waiting for a delivery, an acknowledgement or a probe message. */
   isExpected(): boolean;
-  onLoop(symptom: Symptom): void;
+  onLoop(symptom: StuckSymptom): void;
 }
 
 export class LoopWatch implements EventSampler {
@@ -117,7 +117,7 @@ export class LoopWatch implements EventSampler {
   }
 
   /** Returns a livelock that explains why a wait has failed, if there is one. */
-  findCause(): Symptom | undefined {
+  findCause(): StuckSymptom | undefined {
     return this.#findLoop(excessEvents.toNameCause);
   }
 
@@ -151,7 +151,7 @@ export class LoopWatch implements EventSampler {
     if (loop !== undefined) this.#hooks.onLoop(loop);
   }
 
-  #findLoop(minExcessEvents: number): Symptom | undefined {
+  #findLoop(minExcessEvents: number): StuckSymptom | undefined {
     const now = this.#now;
     const events = now.event - this.#stallStart.event;
     const stalledUs = now.atUs - this.#stallStart.atUs;

@@ -4,11 +4,11 @@
  * receiver has received a probe from another client. A sender whose acknowledgements have stopped must get one again.
  */
 import { defined } from '../../base/assert.ts';
-import type { MessageRecord, Receiver, Room } from '../../checker/index.ts';
+import type { MessageRecord, Receiver, RoomRecord } from '../../checker/index.ts';
 import { allowsMissedMessages, type MessageId, makeMessage, type NodeId } from '../../contract/index.ts';
 import type { Scenario } from '../../scenario/index.ts';
 import type { StuckCause } from '../result.ts';
-import type { Symptom } from '../stuck.ts';
+import type { StuckSymptom } from '../stuck.ts';
 import { messageBody, usualBodyBytes } from '../workload/body.ts';
 import type { Requests } from '../workload/requests.ts';
 import { describeStall, type RecoveryContext } from './context.ts';
@@ -30,7 +30,7 @@ const never = Number.POSITIVE_INFINITY;
 type ProbeContext = Omit<RecoveryContext, 'requests'> & { readonly requests: Pick<Requests, 'perform'> };
 
 interface ProbedRoom {
-  readonly room: Readonly<Room>;
+  readonly room: Readonly<RoomRecord>;
   readonly members: readonly Receiver[];
   /** The members that have sent a message before. If there are none, one member that is able to send. */
   readonly senders: ReadonlySet<Receiver>;
@@ -81,7 +81,7 @@ export function unansweredMessages(context: ProbeContext): readonly MessageRecor
   });
 }
 
-function probedMembersOf(room: Readonly<Room>, context: ProbeContext): readonly Receiver[] {
+function probedMembersOf(room: Readonly<RoomRecord>, context: ProbeContext): readonly Receiver[] {
   const { queries } = context.checker.messages;
   // Leave out clients that may not be in the room, because a fault may have dropped their join request. Clients that
   // declare themselves receivers stay in, because they are known to retry the join.
@@ -184,7 +184,7 @@ export class Probes {
    * Stops probing, and returns the symptom of the first room that is stuck. Stuck clients are reported to the checker,
    * so that their missing messages, which may still arrive, do not count as violations.
    */
-  giveUp(): Symptom | undefined {
+  giveUp(): StuckSymptom | undefined {
     const { history, messages } = this.#context.checker;
     const rooms = this.#waiting();
     const symptom = rooms[0] && this.#symptomOf(rooms[0]);
@@ -207,7 +207,7 @@ export class Probes {
     return symptom;
   }
 
-  #plan(room: Readonly<Room>): ProbedRoom {
+  #plan(room: Readonly<RoomRecord>): ProbedRoom {
     const members = probedMembersOf(room, this.#context);
     const senders = members.filter(({ node }) => room.senders.has(node));
     const substitute = senders.length > 0 ? undefined : this.#substituteAmong(members);
@@ -217,7 +217,7 @@ export class Probes {
   }
 
   /** The senders that one round can afford, and those that lack an acknowledgement. */
-  #probersAmong(senders: readonly Receiver[], room: Readonly<Room>, memberCount: number): readonly Receiver[] {
+  #probersAmong(senders: readonly Receiver[], room: Readonly<RoomRecord>, memberCount: number): readonly Receiver[] {
     const unanswered = new Set(this.#unanswered.filter((message) => message.room === room).map(({ sender }) => sender));
     const affordable = Math.max(1, Math.floor(deliveriesPerRound / memberCount));
     return senders.filter(({ node }, index) => index < affordable || unanswered.has(node)).slice(0, maxProbersPerRoom);
@@ -319,10 +319,10 @@ export class Probes {
     return member.hasListened || isDeclaredReceiver(member, this.#context);
   }
 
-  #symptomOf(waiting: Waiting): Symptom {
+  #symptomOf(waiting: Waiting): StuckSymptom {
     const { probed, cannotSend, cannotReceive, unacknowledged } = waiting;
     const room = probed.room.name;
-    const symptom = (cause: StuckCause, members: readonly Receiver[], text: string): Symptom => {
+    const symptom = (cause: StuckCause, members: readonly Receiver[], text: string): StuckSymptom => {
       const nodes = members.map(({ node }) => node);
       const names = nodes.slice(0, 3).map((node) => this.#context.simulator.node(node).name);
       const others = nodes.length > names.length ? ` and ${nodes.length - names.length} more` : '';

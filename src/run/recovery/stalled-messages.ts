@@ -10,21 +10,21 @@
 import { assert } from '../../base/assert.ts';
 import { explainStalledMessage, type StalledMessage, type StuckReason } from '../stuck.ts';
 import type { LoopWatch } from './loops.ts';
-import type { Wait, WaitContext } from './wait.ts';
+import type { RecoveryWait, WaitContext } from './wait.ts';
 
 /** Limits how many overdue messages are explained, because each explanation runs the diagnosis. */
 const maxStalledMessages = 100;
 
 export class StalledMessageWatch {
   readonly #context: WaitContext;
-  readonly #wait: Wait;
+  readonly #wait: RecoveryWait;
   readonly #loops: LoopWatch;
   /** For each earlier recovery of this run, its first stalled message, if it had one. */
   readonly #earlier: StuckReason[] = [];
   /** The messages that were overdue before the next probes. Undefined unless the wait for them has timed out. */
   #overdue: readonly StalledMessage[] | undefined;
 
-  constructor(context: WaitContext, wait: Wait, loops: LoopWatch) {
+  constructor(context: WaitContext, wait: RecoveryWait, loops: LoopWatch) {
     this.#context = context;
     this.#wait = wait;
     this.#loops = loops;

@@ -34,7 +34,7 @@ const lastRoundShare = 1 / 4;
 /** How long an overdue message is awaited again after the probes, which may have released it. */
 const releaseUs = 10_000_000;
 
-export class Wait {
+export class RecoveryWait {
   /** The probe messages of the current recovery. */
   probes: Probes | undefined;
   readonly #context: WaitContext;

@@ -9,7 +9,7 @@ import type { ScriptContext } from './context.ts';
 import type { ScriptFault } from './fault.ts';
 import { shortestPhaseUs } from './length.ts';
 import { Race } from './races/race.ts';
-import { backoff, Traffic, type TrafficRecord } from './traffic.ts';
+import { backoff, ScriptTraffic, type TrafficRecord } from './traffic.ts';
 
 /**
  * Stop waiting for deliveries after this time, so that the rest of the script still runs. The checker reports missing
@@ -30,7 +30,7 @@ export interface PlannedPhase extends PhasePlan {
 }
 
 export class Phase {
-  readonly traffic: Traffic;
+  readonly traffic: ScriptTraffic;
   /** The time by which the phase's timed operations and faults have begun, and its minimum duration has passed. */
   readonly earliestEndUs: number;
   readonly #context: ScriptContext;
@@ -66,7 +66,7 @@ export class Phase {
     for (const name of typeof until === 'object' ? until.reconnected : [])
       watch.connectedUs.set(simulator.node(defined(nodeId(name), 'a node of a phase')).runsOn.id, -1);
     nemesis.startPhase(plan.faults, tripUs);
-    this.traffic = new Traffic(context, {
+    this.traffic = new ScriptTraffic(context, {
       timetable: timetableOf(plan.operations, tripUs),
       retriesMessages: awaitsOwnMessages(until) || until === 'delivered',
       place: plan.place,

@@ -49,7 +49,7 @@ export interface TrafficRecord {
   readonly acknowledgedChanges: Set<ChangeKind>;
 }
 
-export class Traffic {
+export class ScriptTraffic {
   readonly messageCount: number;
   /** Whether any message, edit, delete or kick of this phase was acknowledged. */
   hasAcknowledgement = false;

@@ -6,7 +6,7 @@
 import { itemAt } from '../../base/lists.ts';
 import type { FailedProgram, StartDiagnosis } from '../../simulator/diagnosis.ts';
 import type { Simulator } from '../../simulator/index.ts';
-import type { Symptom } from '../stuck.ts';
+import type { StuckSymptom } from '../stuck.ts';
 
 export class FirstStart {
   readonly #simulator: Simulator;
@@ -21,7 +21,7 @@ export class FirstStart {
   }
 
   /** The run ends, because a program is not ready, or loops. */
-  onStall({ nodes, reason }: Symptom): void {
+  onStall({ nodes, reason }: StuckSymptom): void {
     if (this.#state === 'starting') this.#check(() => ({ node: itemAt(nodes, 0), message: reason }));
   }
 

@@ -15,7 +15,7 @@ import { callUserCodeOrThrow, SetupError, UserCodeError } from './layout.ts';
 import { initialFilesExample } from './node-disks.ts';
 
 /** The file that a protocol came from. */
-export interface ProtocolModule {
+export interface ProtocolOrigin {
   /** Evaluates the protocol's modules again, so that module-level variables do not carry state from run to run. */
   readonly reloadProtocol?: (() => Protocol) | undefined;
   /** The calls of banned APIs, such as `Math.random`, that the protocol's module made while it was loaded. */
@@ -36,7 +36,7 @@ const timeLimitMs = 10_000;
  */
 const maxIsolatedNodes = 64;
 
-export function protocolSystem(protocol: Protocol, module: ProtocolModule = {}): SystemUnderTest {
+export function protocolSystem(protocol: Protocol, module: ProtocolOrigin = {}): SystemUnderTest {
   const { reloadProtocol, contractViolations = [] } = module;
   const adapt = (instance: Protocol, instanceForProcess?: () => Protocol): SystemUnderTest => ({
     ...instance,

@@ -10,7 +10,12 @@ import { longestFaultUs } from '../../scenario/faults/action.ts';
 import { type FaultRule, formatDuration, type Scenario, withCase } from '../../scenario/index.ts';
 import { overridesOf } from '../../scenario/steps.ts';
 import type { InstanceOptions, SystemUnderTest } from '../../simulator/index.ts';
-import { Decisions, type IdTranslation, type Recording, type TimedOperation } from '../../simulator/random/index.ts';
+import {
+  Decisions,
+  type IdTranslation,
+  type RecordingMode,
+  type TimedOperation,
+} from '../../simulator/random/index.ts';
 import type { RunOptions } from '../options.ts';
 import { type FurtherBroadcasts, furtherBroadcastsOf, planWorkload } from '../workload/index.ts';
 import { MessageNumbers } from '../workload/message-numbers.ts';
@@ -56,7 +61,7 @@ type SetupOptions = Pick<RunOptions, 'system' | 'case'> & Omit<InstanceOptions, 
 
 interface DecisionOptions {
   readonly nowUs: () => number;
-  readonly recordDecisions?: Recording;
+  readonly recordDecisions?: RecordingMode;
   readonly translateAt?: ((id: string, series: string, nowUs: number) => string) | undefined;
 }
 

@@ -7,7 +7,7 @@ import { formatDuration } from '../../scenario/index.ts';
 import type { ClientSetup, Diagnosis, SimNode, Simulator } from '../../simulator/index.ts';
 import { namesOf } from '../activities.ts';
 import type { Steps } from '../steps.ts';
-import type { Symptom } from '../stuck.ts';
+import type { StuckSymptom } from '../stuck.ts';
 
 const pollIntervalUs = 10_000;
 
@@ -70,7 +70,7 @@ export function* awaitShutdowns(simulator: Simulator): Steps {
 export function awaitLogins(
   simulator: Simulator,
   setup: ClientSetup | undefined,
-  done: (symptom?: Symptom) => void,
+  done: (symptom?: StuckSymptom) => void,
 ): void {
   const deadlineUs = simulator.nowUs + loginLimitUs;
   const waitingCount = waitingNodes(simulator).length;
@@ -96,7 +96,11 @@ export function awaitLogins(
  * Waits for the first start of all programs. Returns a symptom if that takes longer than `limitUs`, or if a program is
  * in a crash loop.
  */
-export function* awaitStartup(simulator: Simulator, diagnosis: Diagnosis, limitUs: number): Steps<Symptom | undefined> {
+export function* awaitStartup(
+  simulator: Simulator,
+  diagnosis: Diagnosis,
+  limitUs: number,
+): Steps<StuckSymptom | undefined> {
   const startUs = simulator.nowUs;
   const haveStarted = watchStartup(simulator, limitUs);
   // Reset the crash-loop detection, so that earlier exits of a program do not count.
@@ -129,7 +133,7 @@ export function watchStartup(simulator: Simulator, limitUs: number): () => boole
 }
 
 /** Finds the program that blocks the startup: one that is awaited, but does not itself wait for another program. */
-export function findNotReady(simulator: Simulator, limitUs: number): Symptom | undefined {
+export function findNotReady(simulator: Simulator, limitUs: number): StuckSymptom | undefined {
   const waiting = waitingNodes(simulator);
   const awaited = [
     ...waiting.flatMap(({ id, name }) =>

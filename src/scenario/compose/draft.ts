@@ -9,7 +9,7 @@ import type { Issue } from '../values/units.ts';
 import type { Project, Service } from './project.ts';
 
 /** Information about a path on the host's file system. */
-export interface Place {
+export interface HostPath {
   /** The path relative to the scenario's folder. */
   readonly path: string;
   readonly isInProject: boolean;
@@ -17,9 +17,9 @@ export interface Place {
   readonly kind: 'file' | 'folder' | undefined;
 }
 
-export interface Context {
+export interface ComposeContext {
   readonly project: Project;
-  placeOf(absolutePath: string): Place;
+  placeOf(absolutePath: string): HostPath;
   /** Reads a file, given relative to the scenario's folder. Returns undefined if the path is not a readable file. */
   textOf(path: string): string | undefined;
 }
@@ -27,7 +27,7 @@ export interface Context {
 /** The keys of one program, in the form in which they would appear under `programs:` in a scenario file. */
 export type ProgramKeys = Readonly<Record<string, unknown>>;
 
-export interface Draft extends Context {
+export interface Draft extends ComposeContext {
   readonly name: string;
   readonly service: Service;
   readonly keys: Record<string, unknown>;
@@ -59,7 +59,7 @@ type Rule<Value> = (draft: Draft, value: Value, key: string) => void;
  * The translation rules, by Compose key. Each key declared in `Section` must have a rule. Undeclared keys may have one
  * too, but such a rule cannot read the key's value.
  */
-export type Rules<Section> = { readonly [Key in keyof Section]-?: Rule<NonNullable<Section[Key]>> } & {
+export type TranslationRules<Section> = { readonly [Key in keyof Section]-?: Rule<NonNullable<Section[Key]>> } & {
   readonly [key: string]: Rule<never>;
 };
 
@@ -84,7 +84,7 @@ const unknown = unsupported(`remove the key, or ${leaveOut}`);
 export function applyRules<Section extends object>(
   draft: Draft,
   section: Section,
-  rules: Rules<Section>,
+  rules: TranslationRules<Section>,
   prefix = '',
 ): void {
   for (const key of sortedKeys(section)) {

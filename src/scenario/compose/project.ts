@@ -6,7 +6,7 @@ export interface Project {
   /** The project's `name` key, or else the name of its folder. It has only lowercase letters, digits, `-` and `_`. */
   readonly name?: string;
   readonly services?: ByName<Service>;
-  readonly volumes?: ByName<Volume>;
+  readonly volumes?: ByName<ComposeVolume>;
   readonly configs?: ByName<FileSource>;
   readonly secrets?: ByName<FileSource>;
   /**
@@ -19,7 +19,7 @@ export interface Project {
 /** A Compose service. Only the keys that tutti reads are declared. */
 export interface Service {
   readonly image?: string;
-  readonly build?: Build;
+  readonly build?: ComposeBuild;
   readonly platform?: string;
   readonly command?: readonly string[] | null;
   readonly entrypoint?: readonly string[] | null;
@@ -47,7 +47,7 @@ export interface Service {
   readonly deploy?: Deploy;
   readonly stop_signal?: string;
   readonly stop_grace_period?: string;
-  readonly volumes?: readonly Mount[];
+  readonly volumes?: readonly ComposeMount[];
   readonly volumes_from?: readonly string[];
   /** `PATH` or `PATH:OPTIONS`. */
   readonly tmpfs?: readonly string[];
@@ -57,7 +57,7 @@ export interface Service {
   readonly secrets?: readonly FileUse[];
 }
 
-export interface Build {
+export interface ComposeBuild {
   readonly tags?: readonly string[];
   readonly context: string;
   readonly dockerfile?: string;
@@ -85,7 +85,7 @@ export interface Deploy {
   readonly restart_policy?: { readonly condition?: string; readonly delay?: string };
 }
 
-export interface Mount {
+export interface ComposeMount {
   readonly type: string;
   /** The host path of a bind mount, or the name of a volume. Undefined for an anonymous volume. */
   readonly source?: string;
@@ -94,7 +94,7 @@ export interface Mount {
   readonly volume?: { readonly subpath?: string; readonly nocopy?: boolean };
 }
 
-export interface Volume {
+export interface ComposeVolume {
   readonly name?: string;
   readonly external?: boolean;
   readonly driver_opts?: { readonly o?: string; readonly device?: string };

@@ -3,8 +3,8 @@
 import { defined } from '../../base/assert.ts';
 import { sortedEntries } from '../values/fields.ts';
 import { formatDuration } from '../values/units.ts';
-import { applyRules, type Draft, ignore, ignored, leaveOut, type Rules, unsupported } from './draft.ts';
-import type { Attachment, Build, Deploy, Service } from './project.ts';
+import { applyRules, type Draft, ignore, ignored, leaveOut, type TranslationRules, unsupported } from './draft.ts';
+import type { Attachment, ComposeBuild, Deploy, Service } from './project.ts';
 import { addFile, addMount, addVolumesFrom } from './storage.ts';
 
 const copyTo = (key: string) => (draft: Draft, value: unknown) => {
@@ -20,7 +20,7 @@ const needsRealMachine = unsupported(
 );
 const ownMachine = unsupported(`each service has a machine of its own; remove the key, or ${leaveOut}`);
 
-export const serviceRules: Rules<Service> = {
+export const serviceRules: TranslationRules<Service> = {
   image(draft, image) {
     // If the service has `build`, then `image` is only the tag for the built image, so it is ignored.
     if (draft.service.build === undefined) draft.keys.image = image;
@@ -134,7 +134,7 @@ export const serviceRules: Rules<Service> = {
   pre_stop: unsupported('handle the stop signal in the entrypoint'),
 };
 
-const buildRules: Rules<Build> = {
+const buildRules: TranslationRules<ComposeBuild> = {
   context: ignore,
   dockerfile: ignore,
   target: ignore,
@@ -147,14 +147,14 @@ const buildRules: Rules<Build> = {
   ssh: prebuilt,
 };
 
-const attachmentRules: Rules<Attachment> = {
+const attachmentRules: TranslationRules<Attachment> = {
   aliases: (draft, aliases) => draft.aliases.push(...aliases),
   ...ignored('priority gw_priority mac_address interface_name driver_opts'),
   ipv4_address: useNames,
   ipv6_address: useNames,
 };
 
-const deployRules: Rules<Deploy> = {
+const deployRules: TranslationRules<Deploy> = {
   replicas: ignore,
   mode: ignore,
   restart_policy: (draft, { condition = 'any', delay }) => setRestart(draft, condition, delay),

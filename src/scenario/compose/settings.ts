@@ -9,7 +9,7 @@ import type { SourceDocument } from '../source.ts';
 import { sortedEntries, sortedKeys } from '../values/fields.ts';
 import type { Draft } from './draft.ts';
 
-export type Settings = ReadonlyMap<string, string>;
+export type ComposeSettings = ReadonlyMap<string, string>;
 
 /** Matches the command-line options `--name value`, `--name=value`, `-n value`, and Postgres's `-c name=value`. */
 const option = /(?<=^|\s)(?:-c (?=[\w.]+=)|--?)([\w.-]+)[ =]+(?!-)("[^"]*"|'[^']*'|\$\([^)]*\)|\S+)/g;
@@ -21,7 +21,7 @@ const configLine = /^([\w.-]+)[\s:=]+("[^"]*"|'[^']*'|\S+)/;
  * environment variables, and the first matching line of its mounted configuration files. As in Docker's official
  * images, a variable `NAME_FILE` sets `NAME` to the content of that file.
  */
-export function settingsOf({ service, files, mounts, textOf }: Draft): Settings {
+export function settingsOf({ service, files, mounts, textOf }: Draft): ComposeSettings {
   const contentOf = (path: string) => {
     const target = sortedKeys(mounts).findLast((target) => `${path}/`.startsWith(`${target}/`));
     return (files[path] ?? (target && textOf(`${mounts[target]}${path.slice(target.length)}`)))?.replace(/\n+$/, '');
@@ -78,7 +78,7 @@ function unquoted(value: string): string {
  */
 export function resolveReferences(
   source: SourceDocument,
-  services: readonly { readonly name: string; settings(): Settings }[],
+  services: readonly { readonly name: string; settings(): ComposeSettings }[],
 ): readonly ScenarioError[] {
   const errors: ScenarioError[] = [];
   const paths = source

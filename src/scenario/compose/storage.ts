@@ -5,12 +5,12 @@
 
 import { sortedEntries } from '../values/fields.ts';
 import { type Draft, leaveOut, programNameOf } from './draft.ts';
-import { type FileSource, type FileUse, type Mount, type Project, replicasOf } from './project.ts';
+import { type ComposeMount, type FileSource, type FileUse, type Project, replicasOf } from './project.ts';
 
 /** Mounts of these files are ignored, because every simulated machine uses UTC. */
 const timeZoneFiles = ['/etc/localtime', '/etc/timezone'];
 
-export function addMount(draft: Draft, mount: Mount): void {
+export function addMount(draft: Draft, mount: ComposeMount): void {
   const { type, source = '', target } = mount;
   if (timeZoneFiles.includes(source)) return;
   if (mount.read_only) draft.readOnly.push(target);
@@ -31,7 +31,7 @@ export function addVolumesFrom(draft: Draft, entry: string): void {
   draft.issues.push({ problem, remedy: 'mount its volumes by name, under `volumes`' });
 }
 
-function addVolume(draft: Draft, { source, target, volume: options = {} }: Mount): void {
+function addVolume(draft: Draft, { source, target, volume: options = {} }: ComposeMount): void {
   const { project } = draft;
   draft.volumes.push(target);
   if (source === undefined) return;
@@ -47,7 +47,7 @@ function addVolume(draft: Draft, { source, target, volume: options = {} }: Mount
   draft.shared[target] = { volume: uses[0]?.source, subpath: options.subpath, nocopy: options.nocopy };
 }
 
-function addBindMount(draft: Draft, { source = '', target }: Mount): void {
+function addBindMount(draft: Draft, { source = '', target }: ComposeMount): void {
   const { path, isInProject, kind } = draft.placeOf(source);
   if (source.endsWith('/docker.sock')) {
     draft.issues.push({ problem: `it mounts ${source}, but a simulation has no container engine`, remedy: leaveOut });

@@ -7,11 +7,11 @@ import { getOrCreate } from '../../base/maps.ts';
 import { errorAt, type ScenarioError } from '../errors.ts';
 import { sortedEntries, sortedKeys } from '../values/fields.ts';
 import type { Issue } from '../values/units.ts';
-import { applyRules, type Context, type Draft, type ProgramKeys, programNameOf } from './draft.ts';
+import { applyRules, type ComposeContext, type Draft, type ProgramKeys, programNameOf } from './draft.ts';
 import type { OriginOf, Part } from './origin.ts';
 import { type Project, replicasOf, type Service } from './project.ts';
 import { serviceRules } from './service-keys.ts';
-import { type Settings, settingsOf } from './settings.ts';
+import { type ComposeSettings, settingsOf } from './settings.ts';
 
 export interface TranslatedService {
   /** The name of the program that runs this Compose service. */
@@ -21,7 +21,7 @@ export interface TranslatedService {
   readonly file: string;
   readonly definition: Service;
   readonly keys: ProgramKeys;
-  settings(): Settings;
+  settings(): ComposeSettings;
 }
 
 export interface Translation {
@@ -40,7 +40,7 @@ export interface Translation {
   readonly errors: readonly ScenarioError[];
 }
 
-interface Input extends Context {
+interface Input extends ComposeContext {
   /** The instance counts that the scenario sets, by program name. They override the replica counts of the services. */
   readonly counts: ReadonlyMap<string, number>;
   /** The absolute paths of the project's environment files. */
@@ -109,7 +109,7 @@ export function translate(file: string, input: Input): Translation {
   };
 }
 
-function secretTextsOf({ project, placeOf, textOf }: Context): readonly string[] {
+function secretTextsOf({ project, placeOf, textOf }: ComposeContext): readonly string[] {
   return sortedEntries(project.secrets).flatMap(([, { file, content, environment }]) => {
     if (environment !== undefined) return project['x-variables']?.[environment] ?? [];
     if (file === undefined) return content ?? [];
@@ -150,7 +150,7 @@ function errorsOf(
   });
 }
 
-function draftOf(name: string, service: Service, context: Context): Draft {
+function draftOf(name: string, service: Service, context: ComposeContext): Draft {
   const lists = {
     aliases: [name, ...linksTo(name, context.project)],
     volumes: [],

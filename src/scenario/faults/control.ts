@@ -2,9 +2,9 @@
 import type { NodeId, Operation } from '../../contract/index.ts';
 import type {
   ClockControl,
-  Counters,
   DiskControl,
   DueFault,
+  FaultCounters,
   Holds,
   LinkControl,
   NodeControl,
@@ -44,7 +44,7 @@ export interface SimulatorControl {
   readonly decisions: Decisions;
   readonly runningHost: unknown;
   readonly crashPoints: { offer(fault: DueFault): void };
-  readonly counters: Counters;
+  readonly counters: FaultCounters;
   /** All nodes, indexed by node id. */
   readonly nodes: readonly (FaultTarget | undefined)[];
   /** The nodes that faults may hit. */

@@ -27,8 +27,8 @@ import type { PreparedScenario } from '../load/prepare.ts';
 import { machinesOf } from '../plan/model.ts';
 import { questionOfUnfinished, worstFirst } from '../verdicts.ts';
 import {
-  type Candidate,
   type ComparedModel,
+  type ComparedProtocol,
   comparedModels,
   rejectFixedKeys,
   scenarioForCosts,
@@ -95,7 +95,7 @@ const diverged: OpenQuestion = {
  * @throws InputError for a scenario that cannot run.
  */
 export async function compare(
-  candidates: readonly Candidate[],
+  candidates: readonly ComparedProtocol[],
   options: ComparisonOptions,
 ): Promise<readonly ComparisonRow[]> {
   rejectFixedKeys(options.set);
@@ -157,12 +157,12 @@ class Trial {
   scenario: ExploredScenario;
   /** One entry for each run. A permanent crash counts only under crash-stop, because only that mark claims it. */
   readonly failedGroups: FailedGroups[] = [];
-  readonly #candidate: Candidate;
+  readonly #candidate: ComparedProtocol;
   readonly #model: ComparedModel;
   readonly #cells = new Map<Claim, Cell>();
   readonly #otherFailures = new Map<string, Failure>();
 
-  constructor(candidate: Candidate, model: ComparedModel, set: readonly string[]) {
+  constructor(candidate: ComparedProtocol, model: ComparedModel, set: readonly string[]) {
     this.#candidate = candidate;
     this.#model = model;
     this.scenario = scenarioUnder(model, candidate, set, claims);

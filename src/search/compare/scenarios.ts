@@ -11,7 +11,7 @@ import type { ExploredScenario } from '../explore.ts';
 import { type ChosenProtocol, prepare } from '../load/prepare.ts';
 
 /** A protocol to compare. Each candidate is one row of the comparison table. */
-export interface Candidate {
+export interface ComparedProtocol {
   /** Unique among the candidates, and usable in a file name. */
   readonly name: string;
   readonly chosen: ChosenProtocol;
@@ -57,7 +57,7 @@ export function rejectFixedKeys(set: readonly string[]): void {
 /** Builds the scenario for random runs under this fault model. @throws InputError for an invalid `--set` value. */
 export function scenarioUnder(
   { name, ...model }: ComparedModel,
-  candidate: Candidate,
+  candidate: ComparedProtocol,
   set: readonly string[],
   claims: readonly Claim[],
 ): ExploredScenario {
@@ -84,7 +84,7 @@ export const messageDelay = '10ms';
  * The scenario that measures costs has no faults, and its messages are so far apart that none waits for another. It
  * checks only the weakest guarantees, so that the run passes with every protocol.
  */
-export function scenarioForCosts(candidate: Candidate, set: readonly string[]): ExploredScenario {
+export function scenarioForCosts(candidate: ComparedProtocol, set: readonly string[]): ExploredScenario {
   const latency = { min: messageDelay, p50: messageDelay, p90: messageDelay, p99: messageDelay, max: messageDelay };
   const data = {
     name: 'costs',
@@ -103,7 +103,7 @@ function appliesUnder(failures: Model['failures'], setting: string): boolean {
   return failures !== 'none' || !/^model\.(faulty|lost)[.=]/.test(setting);
 }
 
-function prepared(data: object, { chosen, mutant }: Candidate, set: readonly string[]): ExploredScenario {
+function prepared(data: object, { chosen, mutant }: ComparedProtocol, set: readonly string[]): ExploredScenario {
   const input = {
     file: 'tutti compare',
     text: JSON.stringify({ ...data, protocol: chosen.protocol.name }),

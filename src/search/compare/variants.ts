@@ -11,14 +11,14 @@ import type { Report } from '../report.ts';
 import { endedRunsOf, type JudgedReport, type JudgedScenario, judgeReport } from '../verdicts.ts';
 import { heapPerWorkerMb } from '../workers/pool.ts';
 
-export interface Variant extends ExploredScenario {
+export interface ScenarioVariant extends ExploredScenario {
   /** The key's value, or the protocol's name. */
   readonly label: string;
   readonly runs: readonly PlannedRun[];
 }
 
 export interface VariantResult {
-  readonly variant: Variant;
+  readonly variant: ScenarioVariant;
   /** Has only this variant's scenario and errors. */
   readonly report: JudgedReport;
   readonly scenario: JudgedScenario;
@@ -36,7 +36,7 @@ interface VariantOptions extends ExplorationOptions {
  * result does not depend on the number of workers.
  */
 export async function runVariants(
-  variants: readonly Variant[],
+  variants: readonly ScenarioVariant[],
   given: VariantOptions,
 ): Promise<readonly VariantResult[]> {
   const scenarios = variants.map(({ prepared }) => prepared.scenario);
@@ -60,11 +60,11 @@ export async function runVariants(
   });
 }
 
-function runCountOf(variants: readonly Variant[]): number {
+function runCountOf(variants: readonly ScenarioVariant[]): number {
   return variants.reduce((count, { runs }) => count + runs.length, 0);
 }
 
-async function runRound(variants: readonly Variant[], options: VariantOptions) {
+async function runRound(variants: readonly ScenarioVariant[], options: VariantOptions) {
   const filledHeap = new Set<number>();
   const onRun = (result: RunResult, request: RunRequest) => {
     if (result.limit?.key === 'memory') filledHeap.add(request.suite);
@@ -81,7 +81,7 @@ async function runRound(variants: readonly Variant[], options: VariantOptions) {
 }
 
 /** An interrupt or an error leaves the verdicts of the variants that have finished as they are. */
-function resultOf(variant: Variant, index: number, whole: Report): VariantResult {
+function resultOf(variant: ScenarioVariant, index: number, whole: Report): VariantResult {
   const own = itemAt(whole.scenarios, index);
   // The report has one error for each aborted scenario, in the same order.
   const aborted = whole.scenarios.filter(({ isAborted }) => isAborted);

@@ -42,7 +42,7 @@ export const failureFormat = 11;
 export const readableFormats: readonly number[] = [9, 10, failureFormat];
 
 /** A case, and what its run has shown. */
-export interface RecordedRun {
+export interface RunRecord {
   readonly case: Case;
   readonly finding: Finding;
   /** The number of nodes of each tier or role. A failure file may omit it. */
@@ -87,7 +87,7 @@ export interface SavedRun extends Omit<Failure, 'finding'> {
   readonly finding?: undefined;
 }
 
-export interface Failure extends RunSource, RecordedRun {
+export interface Failure extends RunSource, RunRecord {
   /** The means by which the checker could see the finding, such as `observes applied`. */
   readonly checks?: readonly string[];
   /** For programs: the hash of each of the user's files that the run read. Paths are relative to the scenario. */
@@ -115,7 +115,7 @@ export interface Failure extends RunSource, RecordedRun {
   /** Set if shrinking has bisected the count of a large world. */
   readonly bisection?: Bisection;
   /** Set by shrinking: the original failure, before it was shrunk. */
-  readonly found?: RecordedRun;
+  readonly found?: RunRecord;
   /** If the adversary has found the failure: the case in which it attacked. The other cases have its recorded faults. */
   readonly attack?: Case;
   /** The digest of the run that the search has made, if shrinking has replaced that run with a part of it. */
@@ -136,16 +136,16 @@ export function isSameOriginalRun(one: Failure, other: Failure): boolean {
 export type NodeCounts = Readonly<Record<string, number>>;
 
 /** The last event of the recorded run. */
-export function lastEventOf({ events, finding }: RecordedRun): number {
+export function lastEventOf({ events, finding }: RunRecord): number {
   return events ?? finding.event;
 }
 
-export function focusOfFailure(recorded: RecordedRun): Focus {
+export function focusOfFailure(recorded: RunRecord): Focus {
   return focusOn(recorded.finding, lastEventOf(recorded));
 }
 
 /** The options that repeat the recorded run, up to the check at which the shrinker has stopped it. */
-export function recordedOptionsOf({ case: given, finding, stoppedAt }: RecordedRun, system: System): RunOptions {
+export function recordedOptionsOf({ case: given, finding, stoppedAt }: RunRecord, system: System): RunOptions {
   return { system, case: given, stopsAt: stoppedAt === undefined ? undefined : { key: finding.key, check: stoppedAt } };
 }
 

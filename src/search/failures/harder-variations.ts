@@ -32,7 +32,7 @@ import {
 } from '../plan/transforms/at-each-step.ts';
 import { loadOf, withBurst } from '../plan/transforms/load.ts';
 import { maxBodyBytesOf, maxFactorOf, scale, scaleSizes, startOf } from '../plan/transforms/scale.ts';
-import { lastEventOf, type RecordedRun } from './failure.ts';
+import { lastEventOf, type RunRecord } from './failure.ts';
 import { TracedMessages } from './traced-messages.ts';
 
 export interface HarderCase {
@@ -62,7 +62,7 @@ const maxUnstatedBytes = 5_000_000;
 
 /** `found` is the run before shrinking, and `shrunk` shows which of its faults the finding needs. */
 export function* harderCasesOf(
-  found: RecordedRun,
+  found: RunRecord,
   shrunk: Case,
   system: PreparedScenario,
   trace: Trace,
@@ -91,7 +91,7 @@ function inLargerWorld(given: Case, system: PreparedScenario): readonly HarderCa
  * Moves the fault to each step of one message. A crash also follows the answer to that message and to its neighbour,
  * because a system that syncs every nth message may happen to protect one of the two.
  */
-export function* withMovedFault(found: RecordedRun, fault: PlacedFault, trace: Trace): Iterable<HarderCase> {
+export function* withMovedFault(found: RunRecord, fault: PlacedFault, trace: Trace): Iterable<HarderCase> {
   const name = nameOfStep(fault.step);
   if (fault.step.verb === 'hold') {
     for (const moved of holdAtEachStep(found.case, fault)) yield { change: `${name} at another step`, case: moved };
@@ -116,7 +116,7 @@ export function* withMovedFault(found: RecordedRun, fault: PlacedFault, trace: T
  * Sends messages back to back, and injects the fault right after an answer to one of them. A system may treat a burst
  * differently, for example by skipping a sync that follows another one too closely.
  */
-function* afterBurst(found: RecordedRun, fault: PlacedFault, trace: Trace): Iterable<HarderCase> {
+function* afterBurst(found: RunRecord, fault: PlacedFault, trace: Trace): Iterable<HarderCase> {
   const rest = withoutFault(found.case, fault);
   const before = new TracedMessages(trace(rest));
   const aim = before.near(fault, found);
@@ -138,7 +138,7 @@ function* afterBurst(found: RecordedRun, fault: PlacedFault, trace: Trace): Iter
 }
 
 /** If the case has only rules that repeat at random times, each injects one fault after a burst instead. */
-function faultsAfterBurstOf(found: RecordedRun, shrunk: Case): readonly PlacedFault[] {
+function faultsAfterBurstOf(found: RunRecord, shrunk: Case): readonly PlacedFault[] {
   const deciding = decidingFaultsOf(found, shrunk);
   if (deciding.length > 0 || found.finding.faults.length === 0)
     return deciding.filter(({ step }) => step.verb !== 'hold');
@@ -150,7 +150,7 @@ function faultsAfterBurstOf(found: RecordedRun, shrunk: Case): readonly PlacedFa
 }
 
 /** Empty if the case has nothing to scale, or the bounds allow no growth. */
-export function withHigherCounts(found: RecordedRun, { scenario, statedKeys }: Bounds): readonly HarderCase[] {
+export function withHigherCounts(found: RunRecord, { scenario, statedKeys }: Bounds): readonly HarderCase[] {
   const { absenceUs } = statedKeys.has('limits.absence') ? scenario.limits : found.case.limits;
   const affordable = Math.max(minFactor, Math.floor(maxEvents / Math.max(1, lastEventOf(found))));
   const factor = Math.min(maxFactor, affordable, maxFactorOf(found.case, absenceUs));
@@ -175,10 +175,7 @@ function withLargerMessages(given: Case, { scenario, statedKeys }: Bounds): read
  * The last few single faults that were injected in the finding's test. A rule that repeats at random times needs no
  * moving. If shrinking has kept some of these faults, only those count.
  */
-export function decidingFaultsOf(
-  { case: given, finding, injectedRules = [] }: RecordedRun,
-  shrunk: Case,
-): PlacedFault[] {
+export function decidingFaultsOf({ case: given, finding, injectedRules = [] }: RunRecord, shrunk: Case): PlacedFault[] {
   const injected = placedFaultsOf(given)
     .filter(({ step }) => finding.faults.length > 0 || step.verb === 'hold')
     .filter(({ step }) => isRecordedFault(step) || injectedRules.includes(ruleName(step.id)))

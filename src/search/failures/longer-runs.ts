@@ -10,7 +10,7 @@ import type { Case } from '../../scenario/index.ts';
 import { RandomStream } from '../../simulator/random/index.ts';
 import { lengthen, withFullPowerLosses } from '../plan/transforms/lengthen.ts';
 import type { LoadSender } from '../plan/transforms/load.ts';
-import { asFound, type Failure, lastEventOf, type RecordedRun } from './failure.ts';
+import { asFound, type Failure, lastEventOf, type RunRecord } from './failure.ts';
 import { measureOn, type Side, withoutOtherTests } from './trial.ts';
 import { variationOf } from './variations.ts';
 
@@ -63,7 +63,7 @@ export function measureDamage(failure: Failure, side: Side, round: number): Roun
  * 2. With each seed, the power loss comes 50 ms after the base's sync, and so 950 ms after the change's.
  * 3. The change loses 19 times as many messages in each run.
  */
-function longerCaseOf(found: RecordedRun, sender: LoadSender, nth: number): Case {
+function longerCaseOf(found: RunRecord, sender: LoadSender, nth: number): Case {
   const random = RandomStream.ofSeed(`longer run ${nth}`);
   const count = random.integer(streamCount.min, streamCount.max);
   const everyUs = Math.floor(random.integer(streamUs.min, streamUs.max) / count);
@@ -74,7 +74,7 @@ function longerCaseOf(found: RecordedRun, sender: LoadSender, nth: number): Case
 }
 
 /** The id of a message is its sender's name and a number. */
-function senderOf({ finding: { messageId, room }, case: given }: RecordedRun): LoadSender | undefined {
+function senderOf({ finding: { messageId, room }, case: given }: RunRecord): LoadSender | undefined {
   const node = messageId?.match(/^(.+)-\d+$/)?.[1];
   const name = room ?? given.topology.rooms?.[0]?.name;
   return node === undefined || name === undefined ? undefined : { node, room: name };

@@ -7,7 +7,7 @@ import { answeredIdOf } from '../plan/steps.ts';
 import { isSamePlace, type PlacedFault, type TracedMessage } from '../plan/transforms/at-each-step.ts';
 import type { LoadSender } from '../plan/transforms/load.ts';
 import { startOf } from '../plan/transforms/scale.ts';
-import type { RecordedRun } from './failure.ts';
+import type { RunRecord } from './failure.ts';
 
 export class TracedMessages {
   readonly #details: RunDetails;
@@ -23,7 +23,7 @@ export class TracedMessages {
   }
 
   /** Returns the finding's message, or else the message sent closest to the fault. */
-  near(fault: PlacedFault, { finding }: RecordedRun): MessagePath | undefined {
+  near(fault: PlacedFault, { finding }: RunRecord): MessagePath | undefined {
     const { phaseStarts } = this.#details.times;
     const { startUs } = phaseStarts.find(({ place }) => isSamePlace(place, fault.place)) ?? this.#workload;
     const atUs = startUs + startOf(fault.step);

@@ -10,7 +10,7 @@ import { SetupError } from '../../run/index.ts';
 import type { Case } from '../../scenario/index.ts';
 import { unlessAborted } from '../load/deadline.ts';
 import type { ExecutedRun } from '../load/execute.ts';
-import { asFound, type Failure, type RecordedRun } from './failure.ts';
+import { asFound, type Failure, type RunRecord } from './failure.ts';
 import { decidingFaultsOf, withMovedFault } from './harder-variations.ts';
 import { attackRuns, variationCount, variationOf } from './variations.ts';
 
@@ -83,7 +83,7 @@ function countOf(found: Failure, run: Side['run'], attacks: number | undefined):
  * 2. The change never syncs, so it fails at six positions, and with all nine seeds.
  * 3. By positions, the base fails a third as often as the change, and the removed sync would pass as an old bug.
  */
-function* variationsOf(found: Failure, run: Side['run']): Iterable<Iterable<Pick<RecordedRun, 'case'>>> {
+function* variationsOf(found: Failure, run: Side['run']): Iterable<Iterable<Pick<RunRecord, 'case'>>> {
   yield [found];
   const short = withoutOtherTests(found);
   for (let nth = 1; nth <= variationCount; nth++) yield [{ case: variationOf(short.case, nth) }];
@@ -91,7 +91,7 @@ function* variationsOf(found: Failure, run: Side['run']): Iterable<Iterable<Pick
     yield withMovedFault(short, fault, (given) => run(given, true).details);
 }
 
-function someFails(cases: Iterable<Pick<RecordedRun, 'case'>>, fails: (given: Case) => boolean): boolean {
+function someFails(cases: Iterable<Pick<RunRecord, 'case'>>, fails: (given: Case) => boolean): boolean {
   for (const each of cases) if (fails(each.case)) return true;
   return false;
 }
@@ -102,7 +102,7 @@ function attacksOf({ attack }: Failure, run: Side['run'], runs: number | undefin
 }
 
 /** Shortens a shared run to the failed test and the first one, which connects the clients. */
-export function withoutOtherTests(found: RecordedRun): RecordedRun {
+export function withoutOtherTests(found: RunRecord): RunRecord {
   const tests = found.case.tests.filter(({ name }, index) => index === 0 || name === found.finding.test);
   if (found.finding.test === null || tests.length === found.case.tests.length) return found;
   // The id of a message counts the tests before it.

@@ -28,7 +28,7 @@ import { ruleName } from '../../simulator/random/index.ts';
 import type { ExecutedRun, ExtraRunOptions } from '../load/execute.ts';
 import type { PreparedScenario } from '../load/prepare.ts';
 import type { Rung } from '../plan/index.ts';
-import { asFound, type ExplainedFailure, type Failure, failureOfRun, type RecordedRun } from './failure.ts';
+import { asFound, type ExplainedFailure, type Failure, failureOfRun, type RunRecord } from './failure.ts';
 import { harderCasesOf, withHigherCounts } from './harder-variations.ts';
 import { executeSkipping, skipWarningOf } from './skipped-faults.ts';
 
@@ -42,7 +42,7 @@ export function asRecordedRun(
   run: FinishedRun,
   failure: Failure,
   { scenario }: PreparedScenario,
-  varied: RecordedRun = failure,
+  varied: RunRecord = failure,
 ): RunResult {
   const { case: given, finding, injectedRules = [], otherKeys = [] } = varied;
   const { result, details } = withRecordedExit(run, failure.finding);
@@ -173,7 +173,7 @@ type NamedRun = readonly [ExecutedRun, change?: string, rung?: Rung | undefined]
 
 function* allRuns(failure: Failure, system: PreparedScenario): Iterable<NamedRun> {
   const found = asFound(failure);
-  const run = (given: Case, varied: RecordedRun): ExecutedRun => {
+  const run = (given: Case, varied: RunRecord): ExecutedRun => {
     const ran = executeSkipping(system, given);
     return { ...ran, result: asRecordedRun(ran, failure, system, varied) };
   };

@@ -10,9 +10,9 @@ import type { BaseResults } from '../report.ts';
 import { type SearchRequest, searchBase } from './search.ts';
 import { type LongerRunsRequest, measureOnBase, type TrialRequest, tryOnBase } from './trial.ts';
 
-export type Request = SearchRequest | TrialRequest | LongerRunsRequest;
+export type BaseRequest = SearchRequest | TrialRequest | LongerRunsRequest;
 
-export type Reply =
+export type BaseReply =
   | { readonly kind: 'searched'; readonly search: readonly BaseResults[] }
   | { readonly kind: 'tried'; readonly count: FailureCount | NoCount }
   | { readonly kind: 'measured'; readonly damage: RoundDamage | NoCount }
@@ -20,7 +20,7 @@ export type Reply =
   | { readonly kind: 'bug'; readonly error: unknown };
 
 /** `ran`: the search has finished another run. */
-export type Message = Reply | 'ran';
+export type BaseMessage = BaseReply | 'ran';
 
 const parentId = Number(process.argv[2]);
 
@@ -34,11 +34,11 @@ function exitIfOrphaned(): void {
   }
 }
 
-function send(message: Message): void {
+function send(message: BaseMessage): void {
   process.send?.(message);
 }
 
-async function answer(request: Request): Promise<Reply> {
+async function answer(request: BaseRequest): Promise<BaseReply> {
   try {
     if (request.kind === 'trial') return { kind: 'tried', count: tryOnBase(request, exitIfOrphaned) };
     if (request.kind === 'longer-runs') return { kind: 'measured', damage: measureOnBase(request, exitIfOrphaned) };
@@ -51,4 +51,4 @@ async function answer(request: Request): Promise<Reply> {
 
 ignoreSandboxRejections();
 process.on('disconnect', () => process.exit());
-process.on('message', async (request: Request) => send(await answer(request)));
+process.on('message', async (request: BaseRequest) => send(await answer(request)));

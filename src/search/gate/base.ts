@@ -19,7 +19,7 @@ import type { FailureCount } from '../failures/trial.ts';
 import type { Deadline } from '../load/deadline.ts';
 import type { PreparedScenario } from '../load/prepare.ts';
 import type { BaseResults } from '../report.ts';
-import type { Message, Reply, Request } from './base-process.ts';
+import type { BaseMessage, BaseReply, BaseRequest } from './base-process.ts';
 import { findCheckouts, inBase } from './checkouts.ts';
 import type { ScenarioPair } from './load.ts';
 
@@ -44,7 +44,7 @@ function pairOf(folder: string, change: PreparedScenario): ScenarioPair | undefi
 }
 
 /** `stopped`: this process has given up the request. */
-type Answer = Reply | { readonly kind: 'stopped' } | { readonly kind: 'died'; readonly why: string };
+type Answer = BaseReply | { readonly kind: 'stopped' } | { readonly kind: 'died'; readonly why: string };
 
 const pollMs = 100;
 
@@ -93,7 +93,7 @@ class BaseCheckout implements Base {
     this.#timeoutMs = timeoutMs;
     const pairs = this.#pairs.filter((pair) => pair !== undefined);
     const options = { seeds, firstSeed, tests, forMs, shard, timeoutMs };
-    const request: Request = { kind: 'search', pairs, options, workers, finishesIfHealed, leftMs: deadline.leftMs };
+    const request: BaseRequest = { kind: 'search', pairs, options, workers, finishesIfHealed, leftMs: deadline.leftMs };
     let runs = 0;
     // The search keeps its time limit by itself, and still reports.
     const answer = await this.#ask(request, deadline.endingIn(Number.POSITIVE_INFINITY), () =>
@@ -130,7 +130,7 @@ class BaseCheckout implements Base {
   }
 
   /** Waits for a free core first. Throws the errors of the base. */
-  async #ask(request: Request, deadline: Deadline, onRun?: () => void): Promise<Answer> {
+  async #ask(request: BaseRequest, deadline: Deadline, onRun?: () => void): Promise<Answer> {
     while (this.#running.size >= this.#workers) await Promise.race(this.#running);
     const running = this.#runProcess(request, deadline, onRun);
     this.#running.add(running);
@@ -141,7 +141,7 @@ class BaseCheckout implements Base {
   }
 
   /** Returns when the process has ended. */
-  async #runProcess(request: Request, deadline: Deadline, onRun?: () => void): Promise<Answer> {
+  async #runProcess(request: BaseRequest, deadline: Deadline, onRun?: () => void): Promise<Answer> {
     const mustStop = () => this.#isClosed || deadline.hasPassed;
     if (mustStop()) return { kind: 'stopped' };
     const child = fork(shippedPath('dist/search/gate/base-process.js'), [String(process.pid)], {
@@ -157,7 +157,7 @@ class BaseCheckout implements Base {
       answer ??= last;
       child.kill('SIGKILL');
     };
-    child.on('message', (message: Message) => (message === 'ran' ? onRun?.() : endWith(message)));
+    child.on('message', (message: BaseMessage) => (message === 'ran' ? onRun?.() : endWith(message)));
     // If the request cannot be sent, the process has died, and its exit says why.
     child.send(request, () => undefined);
     const timer = setInterval(() => mustStop() && endWith({ kind: 'stopped' }), pollMs);

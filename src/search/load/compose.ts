@@ -9,10 +9,10 @@ import { unlessFileError } from '../../base/files/file-error.ts';
 import { kindOf, readText } from '../../base/files/read.ts';
 import { itemAt } from '../../base/lists.ts';
 import { isInProjectOf } from '../../programs/index.ts';
-import type { Place } from '../../scenario/compose/draft.ts';
+import type { HostPath } from '../../scenario/compose/draft.ts';
 import type { ComposeRequest } from '../../scenario/compose/merge.ts';
 import { originsIn } from '../../scenario/compose/origin.ts';
-import { type Mount, type Project, parseProject } from '../../scenario/compose/project.ts';
+import { type ComposeMount, type Project, parseProject } from '../../scenario/compose/project.ts';
 import { type Translation, translate } from '../../scenario/compose/translate.ts';
 import type { Issue } from '../../scenario/values/units.ts';
 import { findLargeComposeFile, findLargeEnvFile } from './file-sizes.ts';
@@ -43,7 +43,7 @@ export function readCompose({ compose, counts }: ComposeRequest, folder: string)
   const reading = (getEnvironmentData(key) as Reading | undefined) ?? read(files, variableFiles);
   if ('problem' in reading) return reading;
   setEnvironmentData(key, reading);
-  const placeOf = (target: string): Place => {
+  const placeOf = (target: string): HostPath => {
     const exists = existsSync(target);
     const real = exists ? realpathSync(target) : target;
     const kind = exists ? (kindOf(real) === 'folder' ? 'folder' : 'file') : undefined;
@@ -153,7 +153,7 @@ function read(files: readonly string[], variableFiles: readonly string[]): Readi
  * them.
  */
 function withBindMounts(project: Project, folder: string): Project {
-  const resolved = (mount: Mount): Mount => {
+  const resolved = (mount: ComposeMount): ComposeMount => {
     const volume = mount.type === 'volume' ? project.volumes?.[mount.source ?? ''] : undefined;
     const { o = '', device } = volume?.driver_opts ?? {};
     const options = o.split(',');

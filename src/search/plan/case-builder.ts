@@ -11,14 +11,14 @@ import { type Drawn, roundedUs, withDrawn } from './drawn.ts';
 import type { Test } from './generators/combine.ts';
 import { hasSmokeTests, type Kind, keepTests, kindsOf } from './generators/order.ts';
 import { messagesPerRound } from './generators/races.ts';
-import { System } from './generators/system.ts';
+import { ProfiledSystem } from './generators/system.ts';
 import { singleMessages } from './generators/traffic.ts';
 import { type ChaosInput, isEmptied } from './input.ts';
 import { AllowedFailures, machinesOf } from './model.ts';
 import { pageCostsUs } from './pages.ts';
 import { type Parameters, usualParameters } from './parameters.ts';
 import { type Profile, smallBytes } from './profile.ts';
-import { crashVerbs, isAboutMessage, Script, type TimedOperation } from './script.ts';
+import { crashVerbs, isAboutMessage, Script, type ScriptOperation } from './script.ts';
 import { type NamedScript, withTest } from './script-steps.ts';
 import { smallCaseOf } from './small-topology.ts';
 
@@ -65,7 +65,7 @@ function privateRoomsOf({ statedTopology }: Scenario): readonly string[] {
  * Returns the two rooms that most tests use. With three or more clients, one receive-only client is not a member of the
  * second room. Peers are in both rooms.
  */
-function twoRooms(system: System): readonly RoomInput[] {
+function twoRooms(system: ProfiledSystem): readonly RoomInput[] {
   const [first = 'general'] = system.rooms;
   const members = system.membersOf(first);
   const onlyReads = (name: string) => system.senders.every(({ client }) => client !== name);
@@ -77,7 +77,7 @@ function twoRooms(system: System): readonly RoomInput[] {
 }
 
 export class CaseBuilder {
-  readonly system: System;
+  readonly system: ProfiledSystem;
   readonly usual: Parameters;
   readonly #input: ChaosInput;
   /** The two rooms that tutti has chosen. Undefined if the scenario sets the rooms, or if tests use only one. */
@@ -108,11 +108,11 @@ export class CaseBuilder {
       sometimes: input.code.sometimesInSource ?? [],
       classes: isEmptied(input, 'faults') ? [] : classesOf(input.scenario),
     };
-    const inOneRoom = new System({ ...options, scenario });
+    const inOneRoom = new ProfiledSystem({ ...options, scenario });
     const hasTwoRooms = profile.keepsRoomsApart && inOneRoom.takesAnyRoom && !stated.members;
     const rooms = hasTwoRooms ? twoRooms(inOneRoom) : undefined;
     const inTwoRooms = rooms && scenarioOfRun({ system: input, case: smallCaseOf(input, rooms) });
-    this.system = inTwoRooms === undefined ? inOneRoom : new System({ ...options, scenario: inTwoRooms });
+    this.system = inTwoRooms === undefined ? inOneRoom : new ProfiledSystem({ ...options, scenario: inTwoRooms });
     this.usual = usualParameters(profile, scenario);
     this.#input = input;
     this.#rooms = rooms;
@@ -214,7 +214,7 @@ export class CaseBuilder {
     const users = script.world.clients ?? 0;
     const costOfMessage = (size: number) =>
       events.message + users * virtualUserEvents.delivery + ((1 + users) * size) / bytesPerEvent;
-    const costOfMessages = (operation: TimedOperation) => {
+    const costOfMessages = (operation: ScriptOperation) => {
       if (operation.kind === 'broadcast') return operation.count * costOfMessage(operation.sizeBytes);
       return isAboutMessage(operation) ? costOfMessage(0) : 0;
     };

@@ -13,7 +13,7 @@ import { RandomStream } from '../../simulator/random/index.ts';
 import { CaseBuilder, classesOf } from './case-builder.ts';
 import { withDrawn } from './drawn.ts';
 import { clients } from './generators/subjects.ts';
-import type { System } from './generators/system.ts';
+import type { ProfiledSystem } from './generators/system.ts';
 import type { ChaosInput } from './input.ts';
 import { isDeclaredPeer, profiledNodesOf } from './measure-profile.ts';
 import { withCommandsOfModel } from './model.ts';
@@ -82,7 +82,7 @@ export class Chaos {
   hasGuessedWrong(measured: Profile): boolean {
     const guessed = this.#builderOf(this.#guess()).system;
     const real = this.#builderOf(measured).system;
-    const subjectsOf = (system: System) =>
+    const subjectsOf = (system: ProfiledSystem) =>
       clients(system)
         .flatMap(({ nodes }) => nodes)
         .join();

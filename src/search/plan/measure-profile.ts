@@ -13,7 +13,7 @@ import { whenIdle } from './generators/injection-points.ts';
 import { idleGapUs, largeMessages, similarRooms, singleMessages } from './generators/traffic.ts';
 import { pageCostsUs } from './pages.ts';
 import { type Profile, type ProfiledNode, smallBytes } from './profile.ts';
-import { answeredIdOf, bootStepsOf, hasPayload, type MessagePath, messageStepsOf, reconnectStepsOf } from './steps.ts';
+import { answeredIdOf, bootStepsOf, hasPayload, type MessageTrace, messageStepsOf, reconnectStepsOf } from './steps.ts';
 
 type Trace = readonly TraceEntry[];
 
@@ -290,7 +290,7 @@ const afterAnswerUs = 3_000;
  * Returns the trace entries from the sending of a message until its last delivery or acknowledgement. `place` selects
  * the message: -1 is the test's last message, and -2 the one before. Returns undefined if it got no answer.
  */
-function pathOf(test: Trace, place: number): MessagePath | undefined {
+function pathOf(test: Trace, place: number): MessageTrace | undefined {
   const entries = withoutProbes(test);
   const sending = entries.filter((entry) => sentIdOf(entry) !== undefined).at(place);
   const path = sending === undefined ? [] : entries.slice(entries.indexOf(sending));

@@ -9,7 +9,7 @@ import type { CaseBuilder } from './case-builder.ts';
 import type { Kind } from './generators/order.ts';
 import { omittedRaces } from './generators/races.ts';
 import { hasCallback, namedInstancesOf } from './generators/subjects.ts';
-import type { System } from './generators/system.ts';
+import type { ProfiledSystem } from './generators/system.ts';
 import { maxBytesOf } from './generators/traffic.ts';
 import { largeBytesOf, maxLargeBytes, shorteningsOf } from './parameters.ts';
 
@@ -29,19 +29,19 @@ export function omissionsOf(builder: CaseBuilder, kinds: readonly Kind[]): reado
   ];
 }
 
-function omittedSizes(system: System): readonly string[] {
+function omittedSizes(system: ProfiledSystem): readonly string[] {
   const maxBytes = largeBytesOf(system.profile);
   const wantedBytes = Math.min(maxLargeBytes, maxBytesOf(system));
   return maxBytes < wantedBytes ? [`tests with large messages use ${maxBytes} bytes instead of ${wantedBytes}`] : [];
 }
 
-function omittedRooms({ rooms, stated, isQueue, takesAnyRoom, profile }: System): readonly string[] {
+function omittedRooms({ rooms, stated, isQueue, takesAnyRoom, profile }: ProfiledSystem): readonly string[] {
   if (rooms.length > 1 || stated.rooms || isQueue) return [];
   if (!takesAnyRoom) return ['no second room: the clients do not subscribe to rooms that tutti chooses'];
   return profile.keepsRoomsApart ? [] : ['no second room: no run has shown that the service keeps rooms apart'];
 }
 
-function omittedSteps({ profile }: System): readonly string[] {
+function omittedSteps({ profile }: ProfiledSystem): readonly string[] {
   const { messageSteps, reconnectSteps, bootSteps, stepTotals } = profile;
   const paths = [
     { name: 'a message', count: messageSteps.length, total: stepTotals.message },
@@ -57,7 +57,7 @@ function omittedSteps({ profile }: System): readonly string[] {
   ];
 }
 
-function omittedInstances(system: System): readonly string[] {
+function omittedInstances(system: ProfiledSystem): readonly string[] {
   return groupBy([...system.servers, ...system.peers], ({ program }) => program).flatMap((instances) => {
     const { program } = itemAt(instances, 0);
     const count = namedInstancesOf(instances).length;
@@ -65,7 +65,7 @@ function omittedInstances(system: System): readonly string[] {
   });
 }
 
-function omittedHandlers(system: System): readonly string[] {
+function omittedHandlers(system: ProfiledSystem): readonly string[] {
   if (!system.allows('handler-errors')) return [];
   const receivers = system.clients.filter(({ hasDelivered }) => hasDelivered);
   const programs = groupBy(receivers, ({ program }) => program).filter((instances) => !instances.some(hasCallback));

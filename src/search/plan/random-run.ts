@@ -13,7 +13,7 @@ import type { CaseBuilder } from './case-builder.ts';
 import type { Drawn } from './drawn.ts';
 import type { Test } from './generators/combine.ts';
 import { isBasic, keepTests } from './generators/order.ts';
-import type { System } from './generators/system.ts';
+import type { ProfiledSystem } from './generators/system.ts';
 import { browserStartsOf } from './pages.ts';
 import { drawParameters } from './parameters.ts';
 import { metro } from './protocols/environment.ts';
@@ -152,7 +152,7 @@ function moveIntoSteps(random: RandomStream, { faults, operations }: Script): vo
 }
 
 /** Holds a step in some of the phases that have operations. So a race may meet a fault, or a second hold. */
-function addHolds(random: RandomStream, script: Script, system: System): void {
+function addHolds(random: RandomStream, script: Script, system: ProfiledSystem): void {
   const firsts = groupBy(script.operations, ({ phase }) => phase).map((operations) => itemAt(operations, 0));
   for (const first of firsts.filter(() => random.chance(holdPercent))) {
     const hold = {

@@ -19,7 +19,7 @@ import { withMessageNumbers } from '../../scenario/message-numbers.ts';
 import { withDefaultsOfModel } from '../../scenario/model.ts';
 import { exactly } from '../../scenario/values/units.ts';
 import { atLeastNone } from './drawn.ts';
-import type { Script, TimedFault, TimedOperation, Trigger } from './script.ts';
+import type { Script, ScriptOperation, TimedFault, Trigger } from './script.ts';
 
 export interface NamedScript {
   readonly name: string;
@@ -64,12 +64,12 @@ export function withTest(given: Case, { name, script }: NamedScript): Case {
   return withMessageNumbers({ ...given, tests: [...given.tests, test] });
 }
 
-function operationStepOf(timed: TimedOperation): PlannedOperation {
+function operationStepOf(timed: ScriptOperation): PlannedOperation {
   const node = timed.kind === 'command' ? timed.node : timed.client;
   return { atUs: timed.atUs, ...delayOf(timed.trips), node, operation: requestOf(timed) };
 }
 
-function requestOf(timed: TimedOperation): PlannedOperation['operation'] {
+function requestOf(timed: ScriptOperation): PlannedOperation['operation'] {
   switch (timed.kind) {
     case 'command':
       return { kind: 'command', name: timed.name, arguments: {} };

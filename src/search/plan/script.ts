@@ -74,7 +74,7 @@ type Request =
   | ({ readonly kind: 'kick'; readonly member: string } & Sender)
   | { readonly kind: 'command'; readonly node: string; readonly name: string };
 
-export type TimedOperation = ScriptTime & (Broadcasts | Request);
+export type ScriptOperation = ScriptTime & (Broadcasts | Request);
 
 /** Describes the messages that each sender sends in a row. By default they are short, and one round trip apart. */
 export interface Series {
@@ -126,7 +126,7 @@ const maxSeriesOfPage = { besidePlain: 4, alone: 10 };
 const settleTrips = 4;
 
 export class Script {
-  operations: TimedOperation[] = [];
+  operations: ScriptOperation[] = [];
   readonly faults: TimedFault[] = [];
   world: World = {};
   /**
@@ -453,7 +453,7 @@ export class Script {
 }
 
 /** Whether the operation sends, edits or deletes a message. */
-export function isAboutMessage(operation: TimedOperation): operation is TimedOperation & { readonly client: string } {
+export function isAboutMessage(operation: ScriptOperation): operation is ScriptOperation & { readonly client: string } {
   return operation.kind === 'broadcast' || operation.kind === 'edit' || operation.kind === 'delete';
 }
 
@@ -461,7 +461,7 @@ function canBeKept(fault: FaultAction): boolean {
   return lengthOf(fault) !== undefined && !kindOf(fault).hasFixedLength;
 }
 
-function endOfOperation(operation: TimedOperation): number {
+function endOfOperation(operation: ScriptOperation): number {
   return operation.atUs + (operation.kind === 'broadcast' ? (operation.count - 1) * operation.everyUs : 0);
 }
 

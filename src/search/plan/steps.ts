@@ -47,7 +47,7 @@ interface StepSample {
   readonly total: number;
 }
 
-export interface MessagePath {
+export interface MessageTrace {
   readonly id: MessageId;
   /** All events from the sending of the message until its arrival. */
   readonly entries: Trace;
@@ -58,7 +58,7 @@ export interface MessagePath {
  * earlier message, or is empty. A step that did not also occur for the earlier message is treated as background
  * traffic, and is left out.
  */
-export function messageStepsOf(path: MessagePath, earlierPath: Trace, nodes: readonly RunNode[]): StepSample {
+export function messageStepsOf(path: MessageTrace, earlierPath: Trace, nodes: readonly RunNode[]): StepSample {
   const earlierCounts = new Map(stepsOf(earlierPath, nodes).map(({ series, step }) => [series, step.nth]));
   const isCommon = ({ series, step }: TracedStep) =>
     earlierCounts.size === 0 || step.nth <= (earlierCounts.get(series) ?? 0);
@@ -169,7 +169,7 @@ function outerSteps(steps: readonly TracedStep[]): readonly TracedStep[] {
  * first, because fan-outs have their own sample. If the message is compressed or encrypted everywhere, any send before
  * its first answer may carry it.
  */
-function carriersOf({ id, entries }: MessagePath, steps: readonly TracedStep[]): readonly TracedStep[] {
+function carriersOf({ id, entries }: MessageTrace, steps: readonly TracedStep[]): readonly TracedStep[] {
   const sends = steps.filter(({ step }) => step.event.kind === 'sent');
   const readable = sends.filter(({ entry }) => mentions(entry.detail, id));
   const firstAnswerEvent = entries.find((entry) => answeredIdOf(entry) === id)?.event ?? 0;

@@ -12,7 +12,7 @@ import type { Deadline } from '../load/deadline.ts';
 import { nowMs } from '../load/deadline.ts';
 import { availableHeapMb } from './memory.ts';
 import type { TaskWrapper } from './seed-tasks.ts';
-import { openTaskRunner, type SuiteSource, type Task, type TaskResult, type TaskStatus } from './tasks.ts';
+import { openTaskRunner, type SuiteSource, type TaskResult, type TaskStatus, type WorkerTask } from './tasks.ts';
 import { cutOffOf } from './time-limit.ts';
 
 export interface PoolOptions {
@@ -36,7 +36,7 @@ export interface Pool {
   /** Number of parallel tasks, at least 1. */
   readonly size: number;
   /** `worker` counts from 0. Each worker takes one task at a time. */
-  run(task: Task, worker: number, onStatus?: OnStatus): Promise<TaskResult>;
+  run(task: WorkerTask, worker: number, onStatus?: OnStatus): Promise<TaskResult>;
   close(): Promise<void>;
 }
 
@@ -77,7 +77,7 @@ class ThreadPool implements Pool {
     this.#threads = Array.from({ length: options.workers });
   }
 
-  async run(task: Task, worker: number, onStatus?: OnStatus): Promise<TaskResult> {
+  async run(task: WorkerTask, worker: number, onStatus?: OnStatus): Promise<TaskResult> {
     const previous = this.#threads[worker];
     const thread = previous === undefined || previous.hasFailed ? this.#start() : previous;
     this.#threads[worker] = thread;
@@ -148,7 +148,7 @@ class WorkerThread {
       .on('exit', (code) => this.#fail(`its worker exited unexpectedly with code ${code}`));
   }
 
-  run(task: Task, onStatus: OnStatus | undefined): Promise<TaskResult> {
+  run(task: WorkerTask, onStatus: OnStatus | undefined): Promise<TaskResult> {
     assert(this.#onReply === undefined, 'a worker has one task at a time');
     return new Promise((resolve) => {
       this.#onStatus = onStatus;

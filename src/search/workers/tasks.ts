@@ -75,7 +75,7 @@ interface RecheckTask {
 }
 
 /** `suite` is an index into the list of sources. */
-export type Task = SeedTask | ShrinkTask | TrialTask | LongerRunsTask | RecheckTask;
+export type WorkerTask = SeedTask | ShrinkTask | TrialTask | LongerRunsTask | RecheckTask;
 
 export type TaskResult =
   | SeedReply
@@ -98,7 +98,7 @@ export type TaskStatus =
   | { readonly kind: 'smaller'; readonly failure: Failure };
 
 export interface TaskRunner {
-  run(task: Task, report: (status: TaskStatus) => void): TaskResult;
+  run(task: WorkerTask, report: (status: TaskStatus) => void): TaskResult;
 }
 
 export function openTaskRunner(sources: readonly SuiteSource[], wrapTask?: TaskWrapper): TaskRunner {

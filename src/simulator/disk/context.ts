@@ -2,15 +2,15 @@
 
 import type { DiskError, NodeId } from '../../contract/index.ts';
 import { DigestTag } from '../digest/value-hash.ts';
-import type { Counters, EventLog } from '../engine/event-log.ts';
+import type { EventLog, FaultCounters } from '../engine/event-log.ts';
 import { type EventQueue, encodeEvent, QueuedEvent, SlotMap } from '../engine/event-queue.ts';
-import type { DiskArgument, OperationKind, SourceFinder, SourceLine } from '../engine/trace.ts';
+import type { DiskArgument, DiskOperationKind, SourceFinder, SourceLine } from '../engine/trace.ts';
 import { type Decisions, type DiskDecision, diskDecision, type OperationId } from '../random/index.ts';
 
 /** The services that all simulated disks of a run share. */
 export interface DiskContext {
   readonly decisions: Pick<Decisions, 'decide'>;
-  readonly counters: Pick<Counters, 'count'>;
+  readonly counters: Pick<FaultCounters, 'count'>;
   readonly completions: Pick<DiskCompletions, 'schedule'>;
   readonly sources?: SourceFinder | undefined;
   readonly durableChangeListener?: DurableChangeListener | undefined;
@@ -39,7 +39,7 @@ export type DiskDamage = 'lying-sync' | 'rot' | 'rot-of-last-batch' | 'wipe';
 
 /** The outcome of a disk operation, for the process that issued it. */
 export interface DiskOutcome {
-  readonly kind: OperationKind;
+  readonly kind: DiskOperationKind;
   /** The arguments of the operation. */
   readonly diskArguments: readonly DiskArgument[];
   /** Digest of the operation and of its outcome. */

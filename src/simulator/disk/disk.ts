@@ -21,7 +21,7 @@ import {
 } from './operations.ts';
 import { type DiskCaller, ProcessDisk } from './process-disk.ts';
 import { fixedSurvivalOf } from './survival.ts';
-import type { Device, FileTree, Volume } from './volume.ts';
+import type { Device, FileTreeNode, Volume } from './volume.ts';
 
 export interface DiskModel {
   /** The latency of one write. A read takes half as long, a sync ten times as long, other operations the same. */
@@ -132,8 +132,8 @@ export class SimDisk {
   }
 
   /** A file of a protocol, synced or not. All files lie in one directory, `.` or `/`. */
-  findFile(path: string): FileTree | undefined {
-    const files = new Map<string, FileTree>();
+  findFile(path: string): FileTreeNode | undefined {
+    const files = new Map<string, FileTreeNode>();
     for (const [name, file] of this.#volume?.cached() ?? [])
       files.set(name, { kind: 'file', mode: 0o644, size: file.size, read: (...range) => file.read(...range) });
     const name = path.replace(/^\.?\//, '');

@@ -25,7 +25,7 @@ interface Change {
 type Write = Change & CachedWrite;
 
 /** The unsynced changes at the time when a sync was issued. */
-export interface Snapshot {
+export interface SyncSnapshot {
   readonly nth: number;
   readonly size: number;
   readonly sectors: readonly { readonly sector: number; readonly write: Write; readonly bytes: Uint8Array }[];
@@ -157,14 +157,14 @@ export class FileContent {
     }
   }
 
-  snapshot(): Snapshot {
+  snapshot(): SyncSnapshot {
     const sectors = [];
     for (const [sector, write] of this.#dirty) sectors.push({ sector, write, bytes: this.#cache.sector(sector) });
     return { nth: this.#nth, size: this.size, sectors };
   }
 
   /** Does nothing if a later snapshot is durable already. */
-  makeDurable(snapshot: Snapshot): DurableUpdate | undefined {
+  makeDurable(snapshot: SyncSnapshot): DurableUpdate | undefined {
     if (snapshot.nth <= this.#durableNth) return undefined;
     const truncatedTo = this.#makeTruncationsDurable(snapshot.nth);
     this.#durable.resize(snapshot.size);
@@ -185,7 +185,7 @@ export class FileContent {
   }
 
   /** Linux marks the pages of a failed sync as clean (fsyncgate). If they are evicted, reads show the disk again. */
-  failSync({ sectors }: Snapshot, isEvicted: boolean): void {
+  failSync({ sectors }: SyncSnapshot, isEvicted: boolean): void {
     this.#isDamaged = true;
     const validBytes = this.#truncations.reduce((least, { size }) => Math.min(least, size), this.size);
     for (const { sector, write } of sectors) {

@@ -9,7 +9,7 @@ import { copyOf } from '../../contract/bytes/index.ts';
 import type { NodeId } from '../../contract/index.ts';
 import type { OperationId } from '../random/index.ts';
 import type { DurableChangeListener, PowerLoss } from './context.ts';
-import { type DurableUpdate, FileContent, type Snapshot } from './file-content.ts';
+import { type DurableUpdate, FileContent, type SyncSnapshot } from './file-content.ts';
 import { FileNames } from './file-names.ts';
 import { Journal } from './journal.ts';
 import { type DurableChange, UncorruptedCopy } from './uncorrupted-copy.ts';
@@ -99,7 +99,7 @@ export class FlatVolume implements Volume {
     this.#edit(operationId, [name], (entries) => entries.delete(name));
   }
 
-  sync(file: FlatFile, snapshot: Snapshot, maskedName: string): void {
+  sync(file: FlatFile, snapshot: SyncSnapshot, maskedName: string): void {
     const update = file.makeDurable(snapshot);
     if (update === undefined) return;
     this.#reportUpdate(file, update, file.durableName);

@@ -8,7 +8,7 @@ import { getOrCreate } from '../../base/maps.ts';
 import type { DiskCallback, DiskError, NodeId } from '../../contract/index.ts';
 import { hashAppend, hashDiskValue, hashString } from '../digest/value-hash.ts';
 import type { LatencyDistribution } from '../engine/latency.ts';
-import type { DiskArgument, OperationKind } from '../engine/trace.ts';
+import type { DiskArgument, DiskOperationKind } from '../engine/trace.ts';
 import { bernoulli, type DiskDecision, diskDecision, type OperationId, uniformBelow } from '../random/index.ts';
 import type { DiskCompletion, DiskContext } from './context.ts';
 
@@ -19,7 +19,7 @@ export interface DiskOwner {
 
 /** The operations of one kind on files that differ only in their numbers, across restarts. */
 interface OperationSeries {
-  readonly kind: OperationKind;
+  readonly kind: DiskOperationKind;
   readonly maskedName: string;
   readonly kindHash: number;
   count: number;
@@ -35,7 +35,7 @@ export interface DiskResult<Value> {
 }
 
 export interface DiskOperation<Value> {
-  readonly kind: OperationKind;
+  readonly kind: DiskOperationKind;
   readonly maskedName: string;
   /** Its arguments without the callback, for the digest. */
   readonly diskArguments: readonly DiskArgument[];
@@ -60,7 +60,7 @@ interface InFlightOperation {
 }
 
 /** The duration of each kind of operation, as a multiple of half the write latency. */
-const latencyHalves: Readonly<Record<OperationKind, number>> = {
+const latencyHalves: Readonly<Record<DiskOperationKind, number>> = {
   list: 2,
   size: 2,
   read: 1,
@@ -73,7 +73,7 @@ const latencyHalves: Readonly<Record<OperationKind, number>> = {
   syncDirectory: 20,
 };
 
-const readOnlyKinds: ReadonlySet<OperationKind> = new Set(['list', 'size', 'read']);
+const readOnlyKinds: ReadonlySet<DiskOperationKind> = new Set(['list', 'size', 'read']);
 
 export class DiskOperations {
   /** Divides each latency. */
@@ -85,7 +85,7 @@ export class DiskOperations {
   /** Defined while the device stalls. */
   #stalled: DiskCompletion[] | undefined;
   /** By masked name, then kind. */
-  readonly #series = new Map<string, Map<OperationKind, OperationSeries>>();
+  readonly #series = new Map<string, Map<DiskOperationKind, OperationSeries>>();
   /** In order of issue. */
   readonly #inFlight = new Set<InFlightOperation>();
 
@@ -140,7 +140,7 @@ export class DiskOperations {
   }
 
   /** The id for a change that takes effect at once. */
-  nextId(kind: OperationKind, maskedName: string): OperationId {
+  nextId(kind: DiskOperationKind, maskedName: string): OperationId {
     return this.#nextIdIn(this.#seriesOf(kind, maskedName));
   }
 
@@ -197,8 +197,8 @@ export class DiskOperations {
     return { error: { code: 'io', message }, value: operation.valueOnError };
   }
 
-  #seriesOf(kind: OperationKind, maskedName: string): OperationSeries {
-    const kinds = getOrCreate(this.#series, maskedName, () => new Map<OperationKind, OperationSeries>());
+  #seriesOf(kind: DiskOperationKind, maskedName: string): OperationSeries {
+    const kinds = getOrCreate(this.#series, maskedName, () => new Map<DiskOperationKind, OperationSeries>());
     let series = kinds.get(kind);
     if (series === undefined) {
       const latency = this.#latency;
@@ -247,7 +247,7 @@ export interface PlannedFailure {
   readonly mode: 1 | 2;
 }
 
-const faultClasses: Readonly<Record<OperationKind, FaultClass>> = {
+const faultClasses: Readonly<Record<DiskOperationKind, FaultClass>> = {
   list: 'read',
   size: 'read',
   read: 'read',
@@ -278,7 +278,7 @@ export class DiskFaultInjector {
   }
 
   /** 0 for success, or one of the two modes of `DiskOperation.fail`. */
-  drawFailure(operation: OperationKind, operationId: OperationId): 0 | 1 | 2 {
+  drawFailure(operation: DiskOperationKind, operationId: OperationId): 0 | 1 | 2 {
     const kind = faultClasses[operation];
     const mode = this.#takePlannedFailure(kind) || this.#drawRandomFailure(kind, operationId);
     if (mode !== 0) this.#context.counters.count(`failed-${kind}`, this.#node.id);

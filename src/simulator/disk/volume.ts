@@ -17,14 +17,14 @@ export interface Volume {
 }
 
 /** A file or directory as a process would find it, for copying. No name of an entry is a path. */
-export type FileTree =
+export type FileTreeNode =
   | {
       readonly kind: 'file';
       readonly mode: number;
       readonly size: number;
       read(offset: number, length: number): Uint8Array;
     }
-  | { readonly kind: 'directory'; readonly mode: number; entries(): ReadonlyMap<string, FileTree> }
+  | { readonly kind: 'directory'; readonly mode: number; entries(): ReadonlyMap<string, FileTreeNode> }
   | { readonly kind: 'symlink'; readonly target: string }
   | { readonly kind: 'device' | 'socket' | 'fifo' };
 

@@ -52,7 +52,7 @@ export class EventLog {
   readonly observer: RunObserver;
   readonly digest: RunDigest;
   tracer: Tracer | undefined;
-  readonly counters = new Counters(() => this.event);
+  readonly counters = new FaultCounters(() => this.event);
   readonly #queue: EventQueue;
 
   constructor(
@@ -125,7 +125,7 @@ export class EventLog {
 }
 
 /** How often each kind of fault happened in a run, by name, in order of first occurrence. */
-export class Counters {
+export class FaultCounters {
   readonly #counts = new Map<string, number>();
   readonly #countsAtNodes = new Map<string, number>();
   readonly #currentEvent: () => number;

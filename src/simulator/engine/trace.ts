@@ -140,13 +140,13 @@ export type Observation = {
 type Output = Named<'output', string | undefined, string>;
 
 /** `create` makes a file without writing to it. Only the file system of programs uses it. */
-export type OperationKind = keyof Disk | 'create';
+export type DiskOperationKind = keyof Disk | 'create';
 
 export type DiskArgument = string | number | Uint8Array;
 
 interface DiskCompleted {
   readonly what: 'disk';
-  readonly name: OperationKind;
+  readonly name: DiskOperationKind;
   /** Why the operation failed; undefined on success. */
   readonly detail: DiskError['code'] | undefined;
   /** The file, and then the new name of a rename, the new size of a truncation, or the offset and the bytes of a write. */

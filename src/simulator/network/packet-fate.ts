@@ -5,7 +5,7 @@
  * whatever a recorded decision says.
  */
 import type { LinkOutage, Model, NodeId, Role } from '../../contract/index.ts';
-import type { Counters, EventLog } from '../engine/event-log.ts';
+import type { EventLog, FaultCounters } from '../engine/event-log.ts';
 import { drawDeferrals, type EventQueue } from '../engine/event-queue.ts';
 import type { LatencyDistribution } from '../engine/latency.ts';
 import type { LossReason } from '../engine/trace.ts';
@@ -103,7 +103,7 @@ export class Network {
   readonly #table: LinkTable;
   readonly #stragglerUs: NetworkModel['stragglerUs'];
   readonly #decisions: PacketDecisions;
-  readonly #counters: Counters;
+  readonly #counters: FaultCounters;
   readonly #linkQueues = new LinkQueues();
   readonly #fullBuffers: FullBuffers;
   readonly #queue: EventQueue;

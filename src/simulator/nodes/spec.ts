@@ -1,6 +1,6 @@
 /** The description from which the simulator builds a node. */
 import type { AnyPacket, Codec, NodeId, NodeSpec, OperationKind, RoomId } from '../../contract/index.ts';
-import type { FileTree } from '../disk/volume.ts';
+import type { FileTreeNode } from '../disk/volume.ts';
 import type { Machine, MachineHost } from './machine.ts';
 import type { ProgramStatus } from './program-status.ts';
 
@@ -43,6 +43,6 @@ interface MachineParts<Packet extends AnyPacket = AnyPacket> {
   /** Whether its machine implements `exec`. */
   readonly runsCommands?: boolean;
   /** Works without power too. A relative path starts in the program's working directory. */
-  findFile?(disk: MachineHost['device'], path: string): FileTree | undefined;
+  findFile?(disk: MachineHost['device'], path: string): FileTreeNode | undefined;
   powerOn(host: MachineHost<Packet>): Machine<Packet>;
 }

@@ -12,7 +12,7 @@ import { PacketDecisions } from './packet-decisions.ts';
 import type { Schedule } from './schedule.ts';
 
 /** Whether a run records its decisions. A long run has too many about packets and disks, but few about faults. */
-export type Recording = boolean | 'of-faults';
+export type RecordingMode = boolean | 'of-faults';
 
 /**
  * The only source of randomness in a run. A decision's value depends only on the schedule and on its id, never on
@@ -40,7 +40,7 @@ export class Decisions {
     options: {
       readonly nameOf: NodeNameLookup;
       readonly idOf?: NodeIdLookup;
-      readonly record?: Recording;
+      readonly record?: RecordingMode;
       readonly nowUs?: () => number;
       readonly translate?: IdTranslation | undefined;
     },

@@ -21,7 +21,7 @@ export {
   ruleName,
   type WorkloadDecision,
 } from './decision.ts';
-export { Decisions, type Recording } from './decisions.ts';
+export { Decisions, type RecordingMode } from './decisions.ts';
 export { bernoulli, hashText, mix32, uniformBelow } from './hash.ts';
 export type { IdTranslation, RecordedDecision } from './overrides.ts';
 export { PacketDecisionKind, type PacketDecisions } from './packet-decisions.ts';

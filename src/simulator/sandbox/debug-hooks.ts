@@ -10,7 +10,7 @@ export interface ProgramThread {
 }
 
 /** A file whose running code differs from its source. */
-export interface CompiledFile {
+export interface SourceMappedFile {
   /** The real path. */
   readonly path: string;
   /** The field of that name in its source map. */
@@ -23,7 +23,7 @@ export interface DebugHooks {
   /** Call this before the thread runs code of the program. Blocks until the debugger has attached to it. */
   threadStarted(thread: ProgramThread): void;
   /** Call this before the file runs. */
-  fileCompiled(file: CompiledFile): void;
+  fileCompiled(file: SourceMappedFile): void;
   /** The code from now on may take this much CPU time; 0 means any. The debugger enforces it. */
   setTimeLimit(ms: number): void;
   /** Whether a thread has been paused at any time since the last call. */

@@ -6,7 +6,7 @@ import { runInNewContext } from 'node:vm';
 import { describe, expect, it } from 'vitest';
 import { parse } from 'yaml';
 import { githubWorkflow } from '../../../src/cli/init/workflow.ts';
-import { type Needs, needsOf } from '../../../src/cli/init/workflow-needs.ts';
+import { needsOf, type WorkflowNeeds } from '../../../src/cli/init/workflow-needs.ts';
 import { describeLinux } from '../../fidelity/linux/compare.ts';
 import { tuttiIn } from '../../support/scenario-folder.ts';
 import { temporaryFolder } from '../../support/temporary-folder.ts';
@@ -188,7 +188,7 @@ describe('the Python of the workflow', () => {
 });
 
 describeLinux('the build of a Go binary', ['go'], () => {
-  function needsAfter(command: string): Needs {
+  function needsAfter(command: string): WorkflowNeeds {
     const folder = temporaryFolder({
       '.git/HEAD': '',
       'go.mod': 'module example.com/chat\ngo 1.21\n',
@@ -220,7 +220,7 @@ function needsFor(exec: string, files: Readonly<Record<string, string>> = {}) {
 }
 
 describe.skipIf(process.platform === 'win32')('the needs of a scenario', () => {
-  it.each<[string, Partial<Needs>, Record<string, string>?]>([
+  it.each<[string, Partial<WorkflowNeeds>, Record<string, string>?]>([
     ['if true; then env A=1 postgres; fi', { packages: expect.arrayContaining(['postgresql']) }],
     ["sh -c 'cd /; redis-server'", { packages: ['bubblewrap', 'redis-server'], gaps: [] }],
     [

@@ -3,13 +3,13 @@ import type { Worker } from 'node:worker_threads';
 import { expect, it, vi } from 'vitest';
 import { Deadline } from '../../../src/search/load/deadline.ts';
 import { openPool } from '../../../src/search/workers/pool.ts';
-import type { Task } from '../../../src/search/workers/tasks.ts';
+import type { WorkerTask } from '../../../src/search/workers/tasks.ts';
 
 const options = {
   heartbeatTimeoutMs: 600_000,
 };
 
-const runTask = (): Task => ({
+const runTask = (): WorkerTask => ({
   kind: 'run',
   toolVersion: 't',
   seen: [],

@@ -10,7 +10,7 @@ import { closeCodes, subprotocol } from '../../../src/cluster/client/login.ts';
 import { ByteWriter, frameOverheadBytes, writeFrame } from '../../../src/contract/bytes/index.ts';
 import { makeMessage } from '../../../src/contract/index.ts';
 import { codec } from '../../../src/protocols/raft-chat/wire/codec.ts';
-import type { Packet, PacketOf } from '../../../src/protocols/raft-chat/wire/packets.ts';
+import type { PacketOf, RaftChatPacket } from '../../../src/protocols/raft-chat/wire/packets.ts';
 import { newCluster, numbered, type TestCluster, tokenOf, until } from './cluster.ts';
 
 const room = 'general';
@@ -52,9 +52,9 @@ async function logInEve(cluster: TestCluster) {
     expect(await Promise.race([once(opened.socket, 'message'), opened.closed])).not.toBe(closeCodes.taken);
     return opened;
   });
-  const packets: (Packet | undefined)[] = [];
+  const packets: (RaftChatPacket | undefined)[] = [];
   socket.on('message', (bytes: Buffer) => packets.push(codec.decode(bytes)));
-  const send = (packet: Packet | Uint8Array) => socket.send('kind' in packet ? codec.encode(packet) : packet);
+  const send = (packet: RaftChatPacket | Uint8Array) => socket.send('kind' in packet ? codec.encode(packet) : packet);
   return {
     socket,
     send,
@@ -64,7 +64,7 @@ async function logInEve(cluster: TestCluster) {
       socket.ping();
       return Promise.race([closed, once(socket, 'pong').then(() => 'open')]);
     },
-    ask: (packet: Packet, answer: Packet['kind']) =>
+    ask: (packet: RaftChatPacket, answer: RaftChatPacket['kind']) =>
       until(() => {
         if (packets.some((one) => one?.kind === answer)) return;
         for (const one of [hello, packet]) send(one);
@@ -160,7 +160,7 @@ describe('a user', () => {
     const world = await running(unlimited);
     const relay = { kind: 'relay', group: 1, origin: 4, packet: hello } as const;
     const relayHead = codec.encode(relay).subarray(frameOverheadBytes, frameOverheadBytes + 13);
-    const lies: Record<string, Packet | Uint8Array> = {
+    const lies: Record<string, RaftChatPacket | Uint8Array> = {
       garbage: Buffer.from('garbage'),
       'an empty frame': Buffer.alloc(0),
       'a relay': relay,
@@ -215,7 +215,7 @@ describe('a user', () => {
     const said: string[] = [];
     const property = fc.property(fc.array(lies, { minLength: 50, maxLength: 50 }), async (some) => {
       const real = packets.findLast((packet) => packet?.kind === 'sessionProgress')?.progress.session ?? 0;
-      for (const lie of some) send({ ...eve, ...lie, session: lie.session ?? real } as Packet);
+      for (const lie of some) send({ ...eve, ...lie, session: lie.session ?? real } as RaftChatPacket);
       expect(await state()).toBe('open');
       await ann.say(said[said.push(`${said.length}`) - 1]!);
     });
@@ -232,7 +232,7 @@ describe('a user', () => {
     await expectServing(world, ...Array(8).fill('lie'));
   });
 
-  it.each<[string, number, Packet]>([
+  it.each<[string, number, RaftChatPacket]>([
     ['many packets', 2_000, hello],
     ['large packets', 100, submit(Array(30).fill(message('eve:1', 'x'.repeat(4_000))))],
     ['small packets with large answers', 50, { kind: 'ack', ...link, cursor, needsRetransmission: true }],

@@ -1,12 +1,12 @@
 import { describe, expect, it } from 'vitest';
-import type { Recording } from '../../../src/judge/fix.ts';
+import type { ReplayMatch } from '../../../src/judge/fix.ts';
 import { withOnlyEnvironmentChanged } from '../../../src/judge/fix.ts';
 import { judgeFix, judgeRecordedRun, otherKeysOf } from '../../../src/judge/index.ts';
 import type { RunResult } from '../../../src/run/index.ts';
 import type { FaultSet, KnownFinding } from '../../../src/scenario/known.ts';
 import { resultWith, stuckFor, violationOf } from '../../support/results.ts';
 
-const recording: Recording = {
+const recording: ReplayMatch = {
   extent: 'whole',
   lacksFaults: false,
   missedFault: undefined,
@@ -25,11 +25,11 @@ function losses(...keys: readonly string[]): Partial<RunResult> {
   return { findings: keys.map((name) => ({ ...loss, key: { name } })) };
 }
 
-function judged(facts: Partial<RunResult>, changes: Partial<Recording> = {}) {
+function judged(facts: Partial<RunResult>, changes: Partial<ReplayMatch> = {}) {
   return judgeRecordedRun(resultWith(facts), { ...recording, ...changes });
 }
 
-it.each<[string, string, Partial<Recording>, string]>([
+it.each<[string, string, Partial<ReplayMatch>, string]>([
   ['the recorded finding, also if it is known', 'recorded', known('recorded'), 'failed'],
   ['a new finding of another key', 'other', {}, 'failed'],
   ['a known finding of another key', 'other', known('other'), 'passed'],
@@ -67,7 +67,7 @@ describe('a known finding that halts the run', () => {
     expect(judged(stuck, asBefore).verdict).toBe('passed');
   });
 
-  it.each<[string, Partial<RunResult>, Partial<Recording>]>([
+  it.each<[string, Partial<RunResult>, Partial<ReplayMatch>]>([
     ['the recorded run did not have it', stuck, known(key.name)],
     ['it comes before a recorded fault', stuck, { ...asBefore, missedFault: 'crash-server' }],
     ['it comes before the recorded message', stuck, { ...asBefore, isMessageUntested: true }],

@@ -9,7 +9,7 @@ import type { JobId } from '../../../src/search/job.ts';
 import { Deadline } from '../../../src/search/load/deadline.ts';
 import { mergeReports } from '../../../src/search/merge.ts';
 import { type JudgedReport, judgeReport } from '../../../src/search/verdicts.ts';
-import type { Task, TaskResult, TaskStatus } from '../../../src/search/workers/tasks.ts';
+import type { TaskResult, TaskStatus, WorkerTask } from '../../../src/search/workers/tasks.ts';
 import { optionsWith, planOf, runExploration } from '../../support/exploration.ts';
 import { findingOf, replyOf } from '../../support/exploration-results.ts';
 import { ackBeforeSync, failing, forgets, powerLoss, prepareText } from '../../support/failures.ts';
@@ -20,8 +20,8 @@ import { stopWallTime } from '../../support/wall-time.ts';
 /** What is said of the runs of some tests in place of running them. */
 const stand = vi.hoisted(
   (): {
-    in: ((task: Task) => TaskResult) | undefined;
-    around?: ((task: Task, run: () => TaskResult, hear: (status: TaskStatus) => void) => TaskResult) | undefined;
+    in: ((task: WorkerTask) => TaskResult) | undefined;
+    around?: ((task: WorkerTask, run: () => TaskResult, hear: (status: TaskStatus) => void) => TaskResult) | undefined;
   } => ({ in: undefined }),
 );
 
@@ -37,8 +37,11 @@ vi.mock('../../../src/search/workers/tasks.ts', async (original) => {
   return { ...actual, openTaskRunner };
 });
 
-async function exploredWith(answer: (task: Task) => TaskResult | undefined, given: Partial<ExplorationOptions> = {}) {
-  stand.in = answer as (task: Task) => TaskResult;
+async function exploredWith(
+  answer: (task: WorkerTask) => TaskResult | undefined,
+  given: Partial<ExplorationOptions> = {},
+) {
+  stand.in = answer as (task: WorkerTask) => TaskResult;
   try {
     return await runExploration(planOf({ a: 'protocol: newsfeed', b: 'protocol: newsfeed' }), given);
   } finally {
@@ -223,7 +226,7 @@ describe('a run that does not finish', () => {
   /** Seed 2 of the first scenario is cut off, and uses up the time of the exploration. */
   async function reportAfter(by: 'timeout' | 'deadline', findings: readonly Finding[] = [], isHealed = false) {
     const advance = stopWallTime();
-    const answer = (task: Task): TaskResult | undefined => {
+    const answer = (task: WorkerTask): TaskResult | undefined => {
       if (task.kind !== 'run') return undefined;
       if (task.seed !== '2') return passed(task.seed);
       advance(240_000);
@@ -281,7 +284,7 @@ describe('a run that does not finish', () => {
 });
 
 describe('equal failures', () => {
-  const answer = (task: Task) =>
+  const answer = (task: WorkerTask) =>
     task.kind === 'run'
       ? replyOf(resultWith({ seed: task.seed, findings: task.suite === 0 ? [findingOf('lost')] : [] }), task.jobIndex)
       : ({ kind: 'given-up' } as const);
@@ -310,7 +313,7 @@ describe('a time limit', () => {
   const lossy = 'protocol: newsfeed\nnetwork: { loss: 60% }';
 
   /** Each task of this kind takes this much wall time. */
-  function slowIn(kind: Task['kind'], ms: number): Partial<ExplorationOptions> {
+  function slowIn(kind: WorkerTask['kind'], ms: number): Partial<ExplorationOptions> {
     const advance = stopWallTime();
     return {
       wrapTask: (task, perform) => {

@@ -6,7 +6,7 @@ import { emptyReportOf } from '../../../src/search/report.ts';
 import { type SeedListener, SeedLoop, type SuiteSearch } from '../../../src/search/seed-loop.ts';
 import { shrinkFailures } from '../../../src/search/shrink-failures.ts';
 import type { Pool } from '../../../src/search/workers/pool.ts';
-import type { Task, TaskResult } from '../../../src/search/workers/tasks.ts';
+import type { TaskResult, WorkerTask } from '../../../src/search/workers/tasks.ts';
 import { replyOf, suiteWith } from '../../support/exploration-results.ts';
 import { preparedOf, twoPeople } from '../../support/failures.ts';
 import { resultWith, violationOf } from '../../support/results.ts';
@@ -16,15 +16,18 @@ type OnStatus = Parameters<Pool['run']>[2];
 /** A pool of two workers that answers when the test says so, in any order. */
 class HeldPool implements Pool {
   readonly size = 2;
-  readonly open: { readonly task: Task; readonly onStatus: OnStatus; readonly answer: (reply: TaskResult) => void }[] =
-    [];
+  readonly open: {
+    readonly task: WorkerTask;
+    readonly onStatus: OnStatus;
+    readonly answer: (reply: TaskResult) => void;
+  }[] = [];
 
-  run(task: Task, _worker: number, onStatus: OnStatus): Promise<TaskResult> {
+  run(task: WorkerTask, _worker: number, onStatus: OnStatus): Promise<TaskResult> {
     return new Promise((answer) => this.open.push({ task, onStatus, answer }));
   }
 
   /** Answers the oldest open task or the one after it, and runs the code that waits for the answer. */
-  async answer(which: 0 | 1, replyTo: (task: Task) => TaskResult): Promise<void> {
+  async answer(which: 0 | 1, replyTo: (task: WorkerTask) => TaskResult): Promise<void> {
     const [one] = this.open.splice(which, 1);
     if (one === undefined) throw new Error(`no open task ${which}`);
     one.answer(replyTo(one.task));
@@ -62,7 +65,7 @@ function* seedJobs(count: number): Generator<Job> {
 }
 
 /** Seeds from 3 on fail. */
-function replyTo(task: Task): TaskResult {
+function replyTo(task: WorkerTask): TaskResult {
   if (task.kind !== 'run') return { kind: 'shrunk', shrunk: undefined };
   const findings = task.jobIndex < 2 ? [] : [violationOf('ordered/gap')];
   return replyOf(resultWith({ seed: task.seed, findings }), task.jobIndex, task.seen);
@@ -203,7 +206,7 @@ describe('a seed loop', () => {
     const loop = await loopWithFailuresAt([90, 80, 70], pool);
     const done = shrinkFailures(loop, pool, { shrinkRuns: 9, deadline, listener: {} });
     const heard: string[] = [];
-    const reply = (task: Task): TaskResult => {
+    const reply = (task: WorkerTask): TaskResult => {
       if (task.kind !== 'shrink') throw new Error(task.kind);
       const { failure, enoughElements } = task;
       heard.push(`${failure.finding.event} ${enoughElements === undefined ? 'minimal' : 'small'}`);
@@ -231,7 +234,7 @@ describe('a seed loop', () => {
     const loop = new SeedLoop([{ ...openSearch(), repeats: 0 }], pool, options);
     const done = loop.run(seedJobs(30));
     // Even seeds pass. Seeds 1, 7 and 29 each have a new finding.
-    const reply = (task: Task) => {
+    const reply = (task: WorkerTask) => {
       if (task.kind !== 'run') throw new Error(task.kind);
       const seed = Number(task.seed);
       const findings = seed % 2 === 0 ? [] : [violationOf(`ordered/${[7, 29].includes(seed) ? seed : 1}`)];

@@ -2,7 +2,7 @@ import { resolve } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { defined } from '../../../base/assert.ts';
 import { shellQuoted } from '../../../base/shell.ts';
-import { type Config, clusterOf, readConfig, urlOf } from '../../../cluster/config.ts';
+import { type ClusterConfig, clusterOf, readConfig, urlOf } from '../../../cluster/config.ts';
 import { initFolder } from '../../../cluster/data-folder.ts';
 import { HistoryFile } from '../../../cluster/history.ts';
 import {
@@ -122,7 +122,10 @@ async function serveNode(
   return ExitCode.ok;
 }
 
-async function protocolOf({ protocol: name, pathOf, errorAt }: Config, mutant: string | undefined): Promise<Protocol> {
+async function protocolOf(
+  { protocol: name, pathOf, errorAt }: ClusterConfig,
+  mutant: string | undefined,
+): Promise<Protocol> {
   // Imported only when needed, because the loader of protocol files imports the whole simulator.
   const protocol = /[./\\]/.test(name)
     ? (await import('../../../search/load/prepare.ts')).chooseProtocol(resolve(pathOf(name))).protocol

@@ -4,7 +4,7 @@
  * injects.
  */
 
-import type { Box, Entry, WatchedWindow } from '../sightings.ts';
+import type { ShownEntry, ViewportBox, WatchedWindow } from '../sightings.ts';
 
 type PendingMark = string | false | ((element: Element) => unknown);
 
@@ -137,7 +137,7 @@ function isVisible(element: Element): boolean {
   return element.checkVisibility({ visibilityProperty: true });
 }
 
-function entryOf(element: Element, mark: PendingMark): Entry {
+function entryOf(element: Element, mark: PendingMark): ShownEntry {
   const whole = textOf(element);
   const isGarbledLater = whole.includes(replacementCharacter, maxTextLength);
   const text = whole.slice(0, maxTextLength) + (isGarbledLater ? replacementCharacter : '');
@@ -194,7 +194,7 @@ function scrollOneStep(scroller: Element | undefined, direction: -1 | 1): boolea
   return Math.abs(scroller.scrollTop - before) >= 1;
 }
 
-function boxInView(element: Element): Box {
+function boxInView(element: Element): ViewportBox {
   const { x, width, top, bottom } = element.getBoundingClientRect();
   const scroller = scrollerOf(element);
   const view = scroller === document.scrollingElement ? undefined : scroller?.getBoundingClientRect();

@@ -2,8 +2,9 @@
  * Parses HTTP/1 messages (RFC 9112). Decompresses their bodies, and removes the chunk framing. The headers are
  * unchanged.
  */
+import type { OffsetRange } from '../../../base/value-search.ts';
 import { type Head, headOf, maxHeadBytes } from '../../../wire/http-head.ts';
-import { noBytes, type Range, type Replacement, type Section, type WrittenStream } from './section.ts';
+import { noBytes, type Replacement, type Section, type WrittenStream } from './section.ts';
 
 const maxChunkLineBytes = 100;
 
@@ -11,7 +12,7 @@ const maxChunkLineBytes = 100;
 const compression = /\b(gzip|deflate|br|zstd|compress|dcb|dcz|snappy|lz4)\b/;
 
 interface Body {
-  readonly chunks: readonly Range[];
+  readonly chunks: readonly OffsetRange[];
   readonly end: number;
 }
 
@@ -43,7 +44,7 @@ function bodyOf(head: Head, bytes: Buffer, start: number): Body {
 }
 
 function chunkedBodyAt(bytes: Buffer, start: number): Body {
-  const chunks: Range[] = [];
+  const chunks: OffsetRange[] = [];
   for (let offset = start; ;) {
     const text = bytes.toString('latin1', offset, offset + maxChunkLineBytes);
     const [line, digits = ''] = /^([\da-f]{1,8})(?:;.*)?\r\n/i.exec(text) ?? [];
@@ -60,7 +61,11 @@ function chunkedBodyAt(bytes: Buffer, start: number): Body {
  * Decompresses an HTTP body piece by piece, and assigns each piece of output to the socket write that it came from. So
  * if a server flushes after each streamed event, each event stays in its own write.
  */
-function inflateChunks(stream: WrittenStream, encoding: string, chunks: readonly Range[]): readonly Replacement[] {
+function inflateChunks(
+  stream: WrittenStream,
+  encoding: string,
+  chunks: readonly OffsetRange[],
+): readonly Replacement[] {
   const parts = chunks.flatMap((chunk) => splitAtWrites(stream, chunk));
   const inputs = parts.map(({ start, end }) => stream.bytes.subarray(start, end));
   const outputs = encoding === 'identity' ? inputs : stream.inflater.inflateBody(encoding, inputs);
@@ -73,8 +78,8 @@ function inflateChunks(stream: WrittenStream, encoding: string, chunks: readonly
   });
 }
 
-function splitAtWrites({ bytes, endOfWriteAt }: WrittenStream, range: Range): readonly Range[] {
-  const parts: Range[] = [];
+function splitAtWrites({ bytes, endOfWriteAt }: WrittenStream, range: OffsetRange): readonly OffsetRange[] {
+  const parts: OffsetRange[] = [];
   for (let { start } = range; start < Math.min(range.end, bytes.length); start = endOfWriteAt(start))
     parts.push({ start, end: Math.min(range.end, endOfWriteAt(start)) });
   return parts;

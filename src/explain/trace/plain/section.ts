@@ -2,6 +2,7 @@
  * Shared types for decoding streams. A stream is everything that one end of a connection wrote. Each protocol parser
  * reads one section of it.
  */
+import type { OffsetRange } from '../../../base/value-search.ts';
 import type { Inflater } from './inflater.ts';
 
 export interface WrittenStream {
@@ -11,13 +12,7 @@ export interface WrittenStream {
   endOfWriteAt(offset: number): number;
 }
 
-/** Offsets in a stream. */
-export interface Range {
-  readonly start: number;
-  readonly end: number;
-}
-
-export interface Replacement extends Range {
+export interface Replacement extends OffsetRange {
   /** The decoded content of the range. Undefined if the range is unreadable. */
   readonly plain: Uint8Array | undefined;
   /** True if this range is a fragment of a message. The decoded message is stored with its last fragment. */

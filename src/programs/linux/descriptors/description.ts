@@ -1,7 +1,7 @@
 /** An open file description (open(2)): the object behind descriptors. Each kind of file is a subclass. */
 import type { Call, Result } from '../kernel/call.ts';
 import { fail } from '../kernel/errno.ts';
-import type { Process } from '../kernel/kernel.ts';
+import type { LinuxProcess } from '../kernel/kernel.ts';
 import { type Blocking, WaitQueue } from '../kernel/wait.ts';
 
 export const O_RDONLY = 0o0;
@@ -86,7 +86,7 @@ export abstract class OpenDescription {
   ioctl?(call: Call, request: number): Result | undefined;
 
   /** `process` opens the existing description by a path. */
-  reopen(_process: Process, _flags: number): this {
+  reopen(_process: LinuxProcess, _flags: number): this {
     return this;
   }
 
@@ -94,7 +94,7 @@ export abstract class OpenDescription {
   unreadBytes?(): number;
 
   /** `process` has closed one of its descriptors, which releases its record locks. */
-  onDescriptorClosed?(process: Process): void;
+  onDescriptorClosed?(process: LinuxProcess): void;
 
   /** The last reference is gone. Not called when the whole program is killed. */
   protected onClose?(): void;

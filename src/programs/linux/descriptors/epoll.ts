@@ -6,7 +6,7 @@
 import { getOrCreate } from '../../../base/maps.ts';
 import type { Call, CallTable, Result } from '../kernel/call.ts';
 import { fail } from '../kernel/errno.ts';
-import { array, type ValueOf } from '../kernel/struct.ts';
+import { array, type CValue } from '../kernel/struct.ts';
 import { processor } from '../processor/index.ts';
 import { deadlineAfter } from '../time/time-values.ts';
 import { type MaybeBlocking, O_CLOEXEC, O_RDWR, OpenDescription, POLLIN } from './description.ts';
@@ -21,7 +21,7 @@ const EPOLLET = 1 << 31;
 
 const interruptedByStop = { isInterruptedByStop: true };
 
-type EpollEvent = ValueOf<typeof processor.epollEvent>;
+type EpollEvent = CValue<typeof processor.epollEvent>;
 
 export const epollCalls: CallTable = {
   epoll_create: (call) => (call.int(0) > 0 ? create(call, 0) : fail('EINVAL')),

@@ -1,7 +1,7 @@
 /** The calls that work on every kind of descriptor, and the handling of descriptors at fork, exec and exit. */
 
 import type { CallTable } from '../kernel/call.ts';
-import type { Process, Subsystem, Thread } from '../kernel/kernel.ts';
+import type { LinuxProcess, Subsystem, Thread } from '../kernel/kernel.ts';
 import { controlCalls } from './control.ts';
 import { epollCalls } from './epoll.ts';
 import { eventfdCalls } from './eventfd.ts';
@@ -23,11 +23,11 @@ export const descriptorCalls: CallTable = {
 };
 
 export class Descriptors implements Subsystem {
-  #program: Process | undefined;
+  #program: LinuxProcess | undefined;
   #outputs: readonly StandardOutput[] = [];
 
   /** An init keeps the standard streams, so /proc/1/fd/1 works after the program has redirected its own. */
-  onProcessStart(process: Process): void {
+  onProcessStart(process: LinuxProcess): void {
     const { kernel } = process;
     const descriptors = descriptorsOf(process);
     if (this.#program !== undefined) return;
@@ -47,7 +47,7 @@ export class Descriptors implements Subsystem {
     }
   }
 
-  onProcessExit(process: Process): void {
+  onProcessExit(process: LinuxProcess): void {
     const descriptors = descriptorsOf(process);
     for (const descriptor of descriptors.numbers) descriptors.close(descriptor);
     const { init } = process.kernel;

@@ -28,7 +28,7 @@ export const pipeCalls: CallTable = { pipe: (call) => pipe(call, 0), pipe2: (cal
 /** pipe(2) */
 function pipe(call: Call, flags: number): Result {
   if (flags & ~(O_CLOEXEC | O_NONBLOCK)) fail('EINVAL');
-  const { reader, writer } = new Pipe(flags);
+  const { reader, writer } = new KernelPipe(flags);
   return addPair(call, call.pointer(0), [reader, writer], flags);
 }
 
@@ -50,7 +50,7 @@ export function addPair(
   }
 }
 
-export class Pipe {
+export class KernelPipe {
   readonly buffer = new ByteQueue();
   readonly reader: PipeEnd;
   readonly writer: PipeEnd;
@@ -94,9 +94,9 @@ export class Pipe {
 
 export class PipeEnd extends OpenDescription {
   readonly kind = 'fifo';
-  readonly pipe: Pipe;
+  readonly pipe: KernelPipe;
 
-  constructor(pipe: Pipe, flags: number) {
+  constructor(pipe: KernelPipe, flags: number) {
     super(flags);
     this.pipe = pipe;
   }

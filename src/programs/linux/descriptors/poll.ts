@@ -2,7 +2,7 @@
 
 import type { Call, CallTable, Result } from '../kernel/call.ts';
 import { fail } from '../kernel/errno.ts';
-import { alignUp, array, type Codec, i32, i64, struct, timespec, timeval, u16 } from '../kernel/struct.ts';
+import { alignUp, array, type CType, i32, i64, struct, timespec, timeval, u16 } from '../kernel/struct.ts';
 import type { Blocking } from '../kernel/wait.ts';
 import { deadlineAfter, toTimespec, toTimeval } from '../time/time-values.ts';
 import { POLLERR, POLLHUP, POLLIN, POLLOUT } from './description.ts';
@@ -82,7 +82,7 @@ function* selectUntil(call: Call, deadlineNs: number | undefined): Blocking<Resu
 }
 
 /** `fd_set`, as a list of descriptors. */
-function descriptorSet(bitCount: number): Codec<number[]> {
+function descriptorSet(bitCount: number): CType<number[]> {
   return {
     size: alignUp(bitCount / 8, i64.size),
     alignment: i64.alignment,

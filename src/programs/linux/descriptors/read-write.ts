@@ -6,11 +6,11 @@ import type { Vectors } from './description.ts';
 import {
   checkedOffset,
   gather,
+  IoTransfer,
   openFor,
   readVectors,
   scatter,
   singleVector,
-  Transfer,
   totalLength,
 } from './transfer.ts';
 
@@ -33,7 +33,7 @@ function* read(call: Call, vectors: Vectors, givenOffset?: number): Blocking<Res
   const offset = checkedOffset(description, givenOffset);
   description.checkAlignment?.('read', vectors, offset);
   const length = totalLength(vectors);
-  const bytes = yield* new Transfer(call, description, 'read').ifReady(() => description.read(call, length, offset));
+  const bytes = yield* new IoTransfer(call, description, 'read').ifReady(() => description.read(call, length, offset));
   if (bytes === undefined) return -errno.EAGAIN;
   scatter(call.memory, vectors, bytes);
   call.process.io.syscr++;
@@ -47,7 +47,7 @@ function* write(call: Call, vectors: Vectors, givenOffset?: number): Blocking<Re
   const offset = checkedOffset(description, givenOffset);
   description.checkAlignment?.('write', vectors, offset);
   const bytes = gather(call.memory, vectors);
-  const transfer = new Transfer(call, description, 'write');
+  const transfer = new IoTransfer(call, description, 'write');
   const count = yield* transfer.writeAll(bytes, (rest) => description.write(call, rest, offset));
   call.process.io.syscw++;
   call.process.io.wchar += count;

@@ -6,7 +6,7 @@ import { i64 } from '../kernel/struct.ts';
 import type { Blocking } from '../kernel/wait.ts';
 import type { OpenDescription } from './description.ts';
 import { PipeEnd } from './pipe.ts';
-import { checkedOffset, openFor, Transfer } from './transfer.ts';
+import { checkedOffset, IoTransfer, openFor } from './transfer.ts';
 
 const SPLICE_F_NONBLOCK = 2;
 /** More than any send buffer takes, so a non-blocking sendfile(2) is short only if the buffer is full. */
@@ -36,11 +36,13 @@ class Side {
 
   read(length: number, offset = this.offset): Blocking<Uint8Array> {
     const { description } = this;
-    return new Transfer(this.#call, description, 'read').whenReady(() => description.read(this.#call, length, offset));
+    return new IoTransfer(this.#call, description, 'read').whenReady(() =>
+      description.read(this.#call, length, offset),
+    );
   }
 
   write(bytes: Uint8Array): Blocking<number> {
-    const transfer = new Transfer(this.#call, this.description, 'write');
+    const transfer = new IoTransfer(this.#call, this.description, 'write');
     return transfer.writeAll(bytes, (rest) => this.description.write(this.#call, rest, this.offset));
   }
 
@@ -70,13 +72,13 @@ function* splice(call: Call): Blocking<Result> {
   const options = { neverWaits: (call.int(5) & SPLICE_F_NONBLOCK) !== 0 };
   if (source.description instanceof PipeEnd) {
     const { pipe } = source.description;
-    const bytes = yield* new Transfer(call, pipe.reader, 'read', options).whenReady(() => pipe.peek(length));
+    const bytes = yield* new IoTransfer(call, pipe.reader, 'read', options).whenReady(() => pipe.peek(length));
     const count = yield* target.write(bytes);
     pipe.drop(count);
     return target.advance(count);
   }
   const { pipe } = target.description instanceof PipeEnd ? target.description : fail('EINVAL');
-  const transfer = new Transfer(call, pipe.writer, 'write', options);
+  const transfer = new IoTransfer(call, pipe.writer, 'write', options);
   yield* transfer.whenReady(() => pipe.writer.poll() || undefined);
   const bytes = yield* source.read(Math.min(length, pipe.freeBytes));
   return source.advance(yield* transfer.writeAll(bytes, (rest) => pipe.append(rest)));

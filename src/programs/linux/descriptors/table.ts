@@ -1,6 +1,6 @@
 /** The file descriptors of a process. They exist only in the simulator: the real process has none of them. */
 import { fail } from '../kernel/errno.ts';
-import type { Process } from '../kernel/kernel.ts';
+import type { LinuxProcess } from '../kernel/kernel.ts';
 import { O_CLOEXEC, type OpenDescription } from './description.ts';
 
 interface Entry {
@@ -19,10 +19,10 @@ export const maxDescriptors = 524_288;
 /** The search for a free descriptor skips each full block of this many. */
 const blockSize = 256;
 
-const tables = new WeakMap<Process, DescriptorTable>();
+const tables = new WeakMap<LinuxProcess, DescriptorTable>();
 
 /** The first call for a process copies the table of its parent. */
-export function descriptorsOf(process: Process): DescriptorTable {
+export function descriptorsOf(process: LinuxProcess): DescriptorTable {
   let table = tables.get(process);
   if (table === undefined) {
     table = new DescriptorTable(process, process.parent && tables.get(process.parent));
@@ -34,12 +34,12 @@ export function descriptorsOf(process: Process): DescriptorTable {
 class DescriptorTable {
   /** The soft `RLIMIT_NOFILE`. */
   limit = defaultDescriptorLimit;
-  readonly #owner: Process;
+  readonly #owner: LinuxProcess;
   readonly #entries: (Entry | undefined)[] = [];
   readonly #openByBlock: number[] = [];
 
   /** `inherited` is the parent's table at fork(2). */
-  constructor(owner: Process, inherited: DescriptorTable | undefined) {
+  constructor(owner: LinuxProcess, inherited: DescriptorTable | undefined) {
     this.#owner = owner;
     if (inherited === undefined) return;
     this.limit = inherited.limit;

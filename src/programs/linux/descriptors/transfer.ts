@@ -74,7 +74,7 @@ export interface TransferOptions {
 }
 
 /** The reads or writes of one system call on an open file description, with blocking and timeouts. */
-export class Transfer {
+export class IoTransfer {
   readonly #call: Call;
   readonly #description: OpenDescription;
   readonly #options: TransferOptions;

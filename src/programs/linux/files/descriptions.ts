@@ -12,7 +12,7 @@ import {
 import { totalLength } from '../descriptors/transfer.ts';
 import type { Call, Result } from '../kernel/call.ts';
 import { fail } from '../kernel/errno.ts';
-import type { Kernel, Process } from '../kernel/kernel.ts';
+import type { Kernel, LinuxProcess } from '../kernel/kernel.ts';
 import { MAX_RW_COUNT } from '../kernel/memory.ts';
 import { awaitDisk, TotalFileSizeLimit } from './disk.ts';
 import { Locks, recordLockCommand } from './locks.ts';
@@ -26,7 +26,7 @@ const maxDeviceReadBytes = 2 ** 25;
 /** The logical block size of the disk. */
 const directAlignmentBytes = 512;
 
-export interface Entry {
+export interface ListedFile {
   readonly name: string;
   readonly kind: FileKind;
   readonly ino: number;
@@ -37,14 +37,14 @@ export abstract class PathDescription extends OpenDescription {
   /** In a directory, the index of the next entry. */
   abstract position: number;
   /** The entries of a directory when reading began. */
-  listing: readonly Entry[] = [];
+  listing: readonly ListedFile[] = [];
 
   get kind(): 'file' | 'directory' {
     return this.node.kind === 'directory' ? 'directory' : 'file';
   }
 
   /** Without `.` and `..` */
-  abstract entries(): readonly Entry[];
+  abstract entries(): readonly ListedFile[];
 
   override unreadBytes(): number {
     return Math.max(0, this.node.status.size - this.position);
@@ -74,7 +74,7 @@ export class InodeDescription extends PathDescription {
     this.#opened.position = position;
   }
 
-  entries(): readonly Entry[] {
+  entries(): readonly ListedFile[] {
     const entries = this.#kernel.machine.inodes.entries(this.node);
     return entries.map(([name, { kind, metadata }]) => ({ name, kind, ino: metadata.ino }));
   }
@@ -111,7 +111,7 @@ export class InodeDescription extends PathDescription {
     return recordLockCommand(call, this, command);
   }
 
-  override onDescriptorClosed(process: Process): void {
+  override onDescriptorClosed(process: LinuxProcess): void {
     this.#kernel.get(Locks).releaseAll(this.node, process);
   }
 
@@ -130,7 +130,7 @@ export class SyntheticDescription extends PathDescription {
     this.node = node;
   }
 
-  entries(): readonly Entry[] {
+  entries(): readonly ListedFile[] {
     return this.node.children().map(({ name, kind, status }) => ({ name, kind, ino: status.ino }));
   }
 

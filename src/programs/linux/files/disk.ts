@@ -1,6 +1,6 @@
 /** Waits for the simulated disk. Only the calling thread waits, and no signal interrupts it. */
 import { defined } from '../../../base/assert.ts';
-import type { Failure } from '../../machine/failure.ts';
+import type { FailedCall } from '../../machine/failure.ts';
 import { type Answer, isPending } from '../../machine/files/calls.ts';
 import type { MachineEvent } from '../../machine/guest.ts';
 import type { Call } from '../kernel/call.ts';
@@ -58,5 +58,5 @@ export function* awaitDisk<Value>({ kernel }: Call, answer: Answer<Value>): Bloc
     // A write of a killed process must not arrive after another process has taken over its locks.
     if (request.result === undefined) kernel.machine.inodes.cancel(answer.pending);
   }
-  return orFail(request.result as Value | Failure);
+  return orFail(request.result as Value | FailedCall);
 }

@@ -3,7 +3,7 @@ import { writeFileSync } from 'node:fs';
 import { posix } from 'node:path';
 import { Inode } from '../../machine/files/inode.ts';
 import { fail } from '../kernel/errno.ts';
-import type { Process, Thread } from '../kernel/kernel.ts';
+import type { LinuxProcess, Thread } from '../kernel/kernel.ts';
 import { MAX_RW_COUNT } from '../kernel/memory.ts';
 import { MFD_CLOEXEC } from './open.ts';
 import { absolutePath, lookUp } from './paths.ts';
@@ -20,7 +20,7 @@ interface Executable {
 }
 
 /** Follows `#!` lines. `path` may be relative. */
-export function findExecutable(process: Process, path: string, depth = 0): Executable {
+export function findExecutable(process: LinuxProcess, path: string, depth = 0): Executable {
   const file = lookUp(process, absolutePath(process, path));
   if (!(file instanceof Inode) || file.kind !== 'file' || !isExecutable(file.status)) fail('EACCES');
   const start = Buffer.from(process.kernel.machine.inodes.read(file, 0, BINPRM_BUF_SIZE)).toString();
@@ -35,7 +35,7 @@ export function findExecutable(process: Process, path: string, depth = 0): Execu
 }
 
 /** execvp(3): a name without a slash is the first executable file of that name in the folders of `searchPath`. */
-export function findOnPath(process: Process, name: string, searchPath = ''): string {
+export function findOnPath(process: LinuxProcess, name: string, searchPath = ''): string {
   if (name.includes('/')) return name;
   const candidates = searchPath.split(':').map((folder) => posix.join(folder, name));
   const canRun = (path: string) => {

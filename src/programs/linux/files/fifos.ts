@@ -3,20 +3,20 @@
 import { getOrCreate } from '../../../base/maps.ts';
 import type { Inode } from '../../machine/files/inode.ts';
 import { O_ACCMODE, O_NONBLOCK, O_RDONLY, O_WRONLY, OpenDescription, POLLHUP } from '../descriptors/description.ts';
-import { Pipe, type PipeEnd } from '../descriptors/pipe.ts';
+import { KernelPipe, type PipeEnd } from '../descriptors/pipe.ts';
 import { descriptorsOf } from '../descriptors/table.ts';
 import type { Call, Result } from '../kernel/call.ts';
 import { fail, orFail } from '../kernel/errno.ts';
 import type { Blocking } from '../kernel/wait.ts';
 
 class Fifos {
-  readonly pipes = new Map<Inode, Pipe>();
+  readonly pipes = new Map<Inode, KernelPipe>();
 }
 
 /** Waits until the other end has been opened. Returns a descriptor. */
 export function* openFifo({ kernel, process }: Call, inode: Inode, flags: number): Blocking<Result> {
   orFail(kernel.machine.inodes.claim(inode, 'fifo'));
-  const pipe = getOrCreate(kernel.get(Fifos).pipes, inode.original, () => new Pipe(0));
+  const pipe = getOrCreate(kernel.get(Fifos).pipes, inode.original, () => new KernelPipe(0));
   if (flags & O_WRONLY && flags & O_NONBLOCK && !pipe.reader.isOpen) fail('ENXIO');
   const fifo = new OpenFifo(pipe, flags).retain();
   try {
@@ -32,10 +32,10 @@ export function* openFifo({ kernel, process }: Call, inode: Inode, flags: number
 class OpenFifo extends OpenDescription {
   readonly kind = 'fifo';
   hasHadPeer = false;
-  readonly #pipe: Pipe;
+  readonly #pipe: KernelPipe;
   readonly #ends: PipeEnd[] = [];
 
-  constructor(pipe: Pipe, flags: number) {
+  constructor(pipe: KernelPipe, flags: number) {
     super(flags);
     this.#pipe = pipe;
     if ((flags & O_ACCMODE) !== O_WRONLY) this.#ends.push(pipe.reader);

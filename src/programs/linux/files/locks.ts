@@ -7,7 +7,7 @@ import type { Inode } from '../../machine/files/inode.ts';
 import { O_ACCMODE, O_RDONLY, O_WRONLY } from '../descriptors/description.ts';
 import type { Call, Result } from '../kernel/call.ts';
 import { fail } from '../kernel/errno.ts';
-import { type Kernel, Process, type Subsystem } from '../kernel/kernel.ts';
+import { type Kernel, LinuxProcess, type Subsystem } from '../kernel/kernel.ts';
 import { i32, i64, struct, u16 } from '../kernel/struct.ts';
 import { type Blocking, WaitQueue } from '../kernel/wait.ts';
 
@@ -39,7 +39,7 @@ interface LockedFile {
 
 interface Lock {
   readonly kernel: Kernel;
-  readonly owner: Process | LockedFile;
+  readonly owner: LinuxProcess | LockedFile;
   readonly type: number;
   readonly start: number;
   /** The first byte after the locked range. */
@@ -122,7 +122,7 @@ export class Locks implements Subsystem {
     try {
       for (let held = list.conflict(lock); held !== undefined; held = list.conflict(lock)) {
         if (!waits) fail('EAGAIN');
-        if (lock.owner instanceof Process && this.#waitsFor(held.owner, lock.owner)) fail('EDEADLK');
+        if (lock.owner instanceof LinuxProcess && this.#waitsFor(held.owner, lock.owner)) fail('EDEADLK');
         this.#waiting.set(lock, { list, wake });
         if (node !== node.original) list.changes.add(wake);
         if ((yield { queues: [list.changes], interruption: 'restart' }) === 'signal') fail('EINTR');
@@ -135,7 +135,7 @@ export class Locks implements Subsystem {
     return 0;
   }
 
-  #waitsFor(waiter: Lock['owner'], holder: Process): boolean {
+  #waitsFor(waiter: Lock['owner'], holder: LinuxProcess): boolean {
     const reached = new Set<Lock['owner'] | undefined>([waiter]);
     for (const owner of reached) {
       for (const [lock, { list }] of this.#waiting) if (lock.owner === owner) reached.add(list.conflict(lock)?.owner);
@@ -176,7 +176,7 @@ function reportConflict(call: Call, held: Lock | undefined): Result {
   }
   const { kernel, owner, type, start, end } = held;
   // Linux reports 0 for a process of another PID namespace.
-  const pid = owner instanceof Process ? (kernel === call.kernel ? owner.pid : 0) : -1;
+  const pid = owner instanceof LinuxProcess ? (kernel === call.kernel ? owner.pid : 0) : -1;
   call.memory.set(call.pointer(2), flockStruct, { type, start, length: end === Infinity ? 0 : end - start, pid });
   return 0;
 }

@@ -10,7 +10,7 @@ import { CAP_SYS_CHROOT, isCapable, ownerOf } from '../kernel/credentials.ts';
 import { errno, fail, orFail } from '../kernel/errno.ts';
 import { alignUp, i64, struct, u8, u16 } from '../kernel/struct.ts';
 import type { Blocking } from '../kernel/wait.ts';
-import { type Entry, PathDescription } from './descriptions.ts';
+import { type ListedFile, PathDescription } from './descriptions.ts';
 import { awaitDisk } from './disk.ts';
 import {
   AT_EMPTY_PATH,
@@ -168,14 +168,14 @@ function getdents64(call: Call): Result {
   return length;
 }
 
-function dotEntries({ node }: PathDescription): readonly Entry[] {
+function dotEntries({ node }: PathDescription): readonly ListedFile[] {
   return [
     { name: '.', kind: 'directory', ino: node.status.ino },
     { name: '..', kind: 'directory', ino: ('parent' in node ? node.parent : node).status.ino },
   ];
 }
 
-function direntOf({ name, kind, ino }: Entry, nextPosition: number): Buffer {
+function direntOf({ name, kind, ino }: ListedFile, nextPosition: number): Buffer {
   const length = alignUp(direntHeader.size + Buffer.byteLength(name) + 1, i64.alignment);
   const record = Buffer.alloc(length);
   direntHeader.encodeInto(record, 0, { ino, nextPosition, length, type: kindBits[kind] >> direntTypeShift });

@@ -11,7 +11,7 @@ import { fail, failedWith } from '../kernel/errno.ts';
 import type { Blocking } from '../kernel/wait.ts';
 import { processor } from '../processor/index.ts';
 import { O_NOCTTY, Terminals } from '../terminals/terminals.ts';
-import { Watchdog } from '../tracer/watchdog.ts';
+import { TracerWatchdog } from '../tracer/watchdog.ts';
 import { TuttiDeviceDescription } from '../user-device.ts';
 import { InodeDescription, O_PATH, SyntheticDescription } from './descriptions.ts';
 import { awaitDisk } from './disk.ts';
@@ -54,7 +54,7 @@ function* open(call: Call, path: string, flags: number, mode: number): Blocking<
   const { node } = kernel.machine.inodes.opened(file);
   kernel.machine.files.close(file);
   // A program that keeps opening other files is not in an endless loop.
-  if (node.kind === 'file') kernel.get(Watchdog).onOpen(node, (flags & O_CREAT) !== 0);
+  if (node.kind === 'file') kernel.get(TracerWatchdog).onOpen(node, (flags & O_CREAT) !== 0);
   if (node.kind === 'fifo') return yield* openFifo(call, node, statusFlags(flags));
   return add(
     node.kind === 'device' ? openDevice(call, node, flags) : new InodeDescription(kernel, node, statusFlags(flags)),

@@ -9,7 +9,7 @@ import { OpenDescription } from '../descriptors/description.ts';
 import { descriptorsOf } from '../descriptors/table.ts';
 import type { Call } from '../kernel/call.ts';
 import { fail, orFail } from '../kernel/errno.ts';
-import type { Process, Subsystem } from '../kernel/kernel.ts';
+import type { LinuxProcess, Subsystem } from '../kernel/kernel.ts';
 import { processAt } from '../system/proc.ts';
 import { Terminals } from '../terminals/terminals.ts';
 import { AnonymousInodes } from './anonymous-inodes.ts';
@@ -34,13 +34,13 @@ interface PathContext {
 }
 
 export class PathContexts implements Subsystem {
-  readonly #contexts = new WeakMap<Process, PathContext>();
+  readonly #contexts = new WeakMap<LinuxProcess, PathContext>();
 
-  onProcessStart(process: Process): void {
+  onProcessStart(process: LinuxProcess): void {
     this.of(process);
   }
 
-  of(process: Process): PathContext {
+  of(process: LinuxProcess): PathContext {
     const { parent, kernel } = process;
     return getOrCreate(this.#contexts, process, () => {
       if (parent !== undefined) return { ...this.of(parent) };
@@ -49,12 +49,12 @@ export class PathContexts implements Subsystem {
   }
 }
 
-export function pathContextOf(process: Process): PathContext {
+export function pathContextOf(process: LinuxProcess): PathContext {
   return process.kernel.get(PathContexts).of(process);
 }
 
 /** The file behind a descriptor, or the working directory. */
-export function targetOf(process: Process, descriptor: number): ResolvedFile {
+export function targetOf(process: LinuxProcess, descriptor: number): ResolvedFile {
   if (descriptor === AT_FDCWD) return pathContextOf(process).cwd;
   const description = descriptorsOf(process).get(descriptor);
   return description instanceof PathDescription ? description.node : description;
@@ -65,7 +65,7 @@ export function asDirectory(target: ResolvedFile): Inode | SyntheticNode {
 }
 
 /** The path from the root of the machine. A relative `path` starts at the descriptor `directory`. */
-export function absolutePath(process: Process, path: string, directory = AT_FDCWD): string {
+export function absolutePath(process: LinuxProcess, path: string, directory = AT_FDCWD): string {
   if (path === '') fail('ENOENT');
   if (path.startsWith('/')) return confined(process, (pathContextOf(process).jail?.path ?? '') + path, false);
   const start = asDirectory(targetOf(process, directory));
@@ -77,7 +77,7 @@ export function absolutePath(process: Process, path: string, directory = AT_FDCW
  * The machine's file system knows one root. After chroot(2), this resolves `..` and symbolic links in its place. A call
  * that follows a final link must pass the result of `absolutePath` here again.
  */
-export function confined(process: Process, path: string, follows: boolean): string {
+export function confined(process: LinuxProcess, path: string, follows: boolean): string {
   const { jail } = pathContextOf(process);
   if (jail === undefined || isSynthetic(path)) return path;
   const { directory, name, hasFinalSlash } = orFail(process.kernel.machine.inodes.locate(path, follows, jail));
@@ -102,7 +102,7 @@ export function targetAt(call: Call, flags: number): ResolvedFile {
 }
 
 /** `path` is absolute. */
-export function lookUp(process: Process, path: string, follows = true): ResolvedFile {
+export function lookUp(process: LinuxProcess, path: string, follows = true): ResolvedFile {
   if (!isSynthetic(path)) {
     const node = process.kernel.machine.inodes.find(confined(process, path, follows || path.endsWith('/')), follows);
     const target = follows && isFailure(node) ? syntheticTargetOf(process, path) : undefined;
@@ -123,7 +123,7 @@ export function lookUp(process: Process, path: string, follows = true): Resolved
  * The machine's file system cannot follow a symbolic link to a synthetic file, such as /etc/mtab, or a log that an image
  * links to /proc/self/fd/1. Undefined if `path` is no such link.
  */
-export function syntheticTargetOf(process: Process, path: string): string | undefined {
+export function syntheticTargetOf(process: LinuxProcess, path: string): string | undefined {
   const link = process.kernel.machine.inodes.find(path, false);
   if (isFailure(link) || link.kind !== 'symlink') return undefined;
   const target = posix.resolve(link.parent.path, link.target);
@@ -132,7 +132,7 @@ export function syntheticTargetOf(process: Process, path: string): string | unde
 }
 
 /** The magic links of proc(5), which lead to an open file even if it is unlinked. */
-function findMagicLink(caller: Process, path: string, follows: boolean): ResolvedFile | undefined {
+function findMagicLink(caller: LinuxProcess, path: string, follows: boolean): ResolvedFile | undefined {
   const [match, descriptor, rest] = /^\/proc\/(?:self|\d+)\/(?:cwd|fd\/(\d+))(\/.*)?$/.exec(path) ?? [];
   const process = match === undefined ? undefined : processAt(caller, path);
   if (process === undefined) return undefined;

@@ -2,7 +2,7 @@
 import { posix } from 'node:path';
 import type { FileKind, FileStatus } from '../../machine/files/calls.ts';
 import { childPath, inodeNumberOf } from '../../machine/files/source-tree.ts';
-import type { Process } from '../kernel/kernel.ts';
+import type { LinuxProcess } from '../kernel/kernel.ts';
 import { type Content, procContent, processAt } from '../system/proc.ts';
 
 export class SyntheticNode {
@@ -11,9 +11,9 @@ export class SyntheticNode {
   readonly bytes: Uint8Array = new Uint8Array(0);
   readonly target: string = '';
   readonly #names: readonly string[] = [];
-  readonly #reader: Process;
+  readonly #reader: LinuxProcess;
 
-  constructor(reader: Process, path: string, content: Content) {
+  constructor(reader: LinuxProcess, path: string, content: Content) {
     this.path = path;
     this.#reader = reader;
     if (typeof content === 'string') {
@@ -66,7 +66,7 @@ export function isSynthetic(path: string): boolean {
 }
 
 /** `path` is absolute and normalized. */
-export function findSynthetic(reader: Process, path: string): SyntheticNode | undefined {
+export function findSynthetic(reader: LinuxProcess, path: string): SyntheticNode | undefined {
   const content = procContent(reader, path);
   return content === undefined ? undefined : new SyntheticNode(reader, path, content);
 }

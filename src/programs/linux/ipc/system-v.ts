@@ -6,7 +6,7 @@ import { exceedsMemory } from '../../machine/memory-limit.ts';
 import type { Call, CallTable, Handler, Result } from '../kernel/call.ts';
 import { errno, ProgramViolation } from '../kernel/errno.ts';
 import type { Subsystem } from '../kernel/kernel.ts';
-import { array, chars, encode, i16, i32, i64, struct, timespec, u16, type ValueOf } from '../kernel/struct.ts';
+import { array, type CValue, chars, encode, i16, i32, i64, struct, timespec, u16 } from '../kernel/struct.ts';
 import { type Blocking, WaitQueue } from '../kernel/wait.ts';
 import { processor } from '../processor/index.ts';
 import { deadlineAfter } from '../time/time-values.ts';
@@ -25,7 +25,7 @@ const IPC_NOWAIT = 0o4000;
 
 const shmInfo = struct({ segments: i32, totalPages: i64, residentPages: i64, rest: chars(24) });
 const sembuf = struct({ index: u16, change: i16, flags: u16 });
-type SemaphoreOperation = ValueOf<typeof sembuf>;
+type SemaphoreOperation = CValue<typeof sembuf>;
 
 export const systemVCalls: CallTable = {
   shmget,

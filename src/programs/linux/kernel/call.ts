@@ -1,6 +1,6 @@
 /** A system call as its handler in the simulated kernel sees it, and the tables of handlers. */
 import type { ErrnoName } from './errno.ts';
-import type { Kernel, Process, Thread } from './kernel.ts';
+import type { Kernel, LinuxProcess, Thread } from './kernel.ts';
 import type { Argument, Memory } from './memory.ts';
 import type { Blocking } from './wait.ts';
 
@@ -27,7 +27,7 @@ export type CallTable = Readonly<Record<string, Handler | PassthroughIf | 'passe
 export interface Call {
   readonly name: string;
   readonly kernel: Kernel;
-  readonly process: Process;
+  readonly process: LinuxProcess;
   readonly thread: Thread;
   readonly memory: Memory;
   /** An argument of type `int`. Indexes count from 0. */

@@ -3,7 +3,7 @@ import { defined } from '../../../base/assert.ts';
 import type { ClockReadings } from '../../machine/guest.ts';
 import { VdsoReads } from './vdso-reads.ts';
 
-export interface Timer {
+export interface KernelTimer {
   readonly dueNs: number;
   /** Orders the timers of one time. */
   readonly serial: number;
@@ -24,7 +24,7 @@ export class Clock {
   readonly #halves: Uint32Array;
   #spentNs = 0;
   /** Sorted by time, then by age. */
-  readonly #timers: Timer[] = [];
+  readonly #timers: KernelTimer[] = [];
   #timerCount = 0;
 
   constructor(words: BigInt64Array) {
@@ -56,13 +56,13 @@ export class Clock {
     this.#spentNs += durationNs;
   }
 
-  setTimer(dueNs: number, fire: () => void): Timer {
+  setTimer(dueNs: number, fire: () => void): KernelTimer {
     const timer = { dueNs, serial: this.#timerCount++, fire };
     this.#timers.splice(this.#placeOf(timer), 0, timer);
     return timer;
   }
 
-  cancel(timer: Timer | undefined): void {
+  cancel(timer: KernelTimer | undefined): void {
     if (timer === undefined) return;
     const index = this.#placeOf(timer);
     if (this.#timers[index] === timer) this.#timers.splice(index, 1);
@@ -82,7 +82,7 @@ export class Clock {
   }
 
   /** The number of timers that fire before this one. */
-  #placeOf({ dueNs, serial }: Timer): number {
+  #placeOf({ dueNs, serial }: KernelTimer): number {
     let low = 0;
     for (let high = this.#timers.length; low < high;) {
       const middle = (low + high) >> 1;

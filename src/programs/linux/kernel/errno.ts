@@ -1,5 +1,5 @@
 /** The numbers of errno(3). A system call's handler returns `-errno.EBADF`; its helpers may call `fail('EBADF')`. */
-import { type Failure, isFailure } from '../../machine/failure.ts';
+import { type FailedCall, isFailure } from '../../machine/failure.ts';
 
 export const errno = {
   EPERM: 1,
@@ -101,16 +101,16 @@ export function fail(name: ErrnoName): never {
 }
 
 /** Unwraps the result of a call to the simulated machine. A failure ends the current system call. */
-export function orFail<Value>(result: Value | Failure): Value {
+export function orFail<Value>(result: Value | FailedCall): Value {
   return isFailure(result) ? fail(nameOf(result)) : result;
 }
 
 /** The result of a system call that fails. Frequent failures return it, because `throw` is slow. */
-export function failedWith(failure: Failure): number {
+export function failedWith(failure: FailedCall): number {
   return -errno[nameOf(failure)];
 }
 
-function nameOf(failure: Failure): ErrnoName {
+function nameOf(failure: FailedCall): ErrnoName {
   if (!(failure.errno in errno)) throw new Error(`${failure.errno} has no number`);
   return failure.errno as ErrnoName;
 }

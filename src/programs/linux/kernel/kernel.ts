@@ -19,16 +19,16 @@ export interface Kernel {
   readonly machine: MachineCalls;
   readonly clock: Clock;
   /** The live processes by pid. The first is the program itself: when it ends, all end, as in a container. */
-  readonly processes: ReadonlyMap<number, Process>;
+  readonly processes: ReadonlyMap<number, LinuxProcess>;
   /**
    * Process 1, as with `docker run --init`. It runs no code, and is not among `processes`. Undefined if the program
    * itself is process 1.
    */
-  readonly init: Process | undefined;
+  readonly init: LinuxProcess | undefined;
   /** Derived from the seed of the run. */
   randomBytes(length: number): Buffer;
   /** Ends a process. The caller's own process ends after the handler of its system call has returned or blocked. */
-  terminate(process: Process, status: ExitStatus): void;
+  terminate(process: LinuxProcess, status: ExitStatus): void;
   /** This machine's instance of a subsystem. Subsystems with hooks are listed in `subsystems.ts`. */
   get<Instance extends object>(subsystem: new (kernel: Kernel) => Instance): Instance;
 }
@@ -37,7 +37,7 @@ export interface Kernel {
 export interface Subsystem {
   onEvent?(event: MachineEvent): void;
   /** `process.parent` has forked, or the first process or a command starts. */
-  onProcessStart?(process: Process): void;
+  onProcessStart?(process: LinuxProcess): void;
   /** Also for the first thread of a process. `creator` has called clone(2). */
   onThreadStart?(thread: Thread, creator: Thread | undefined): void;
   /** execve(2) has succeeded. The old memory and all other threads are gone. */
@@ -45,7 +45,7 @@ export interface Subsystem {
   /** The memory can still be read and written, unless the real process has died. */
   onThreadExit?(thread: Thread): void;
   /** All threads are gone, and `process.status` is set. */
-  onProcessExit?(process: Process): void;
+  onProcessExit?(process: LinuxProcess): void;
   /** All processes are killed, without other hooks. Releases real resources. The machine may have lost its power. */
   onKill?(): void;
   /** Whether a signal is pending that would interrupt a wait of this thread. */
@@ -65,11 +65,11 @@ export const initPid = 1;
 export type ExitStatus = { readonly code: number } | { readonly signal: number };
 
 /** The real parent of every process is the sandbox's init, so there are no real zombies and no real SIGCHLD. */
-export class Process {
+export class LinuxProcess {
   readonly kernel: Kernel;
   readonly pid: number;
   /** Undefined for the first process, for commands and for the orphans that `Kernel.init` has adopted. */
-  parent: Process | undefined;
+  parent: LinuxProcess | undefined;
   /** The live threads, oldest first. */
   readonly threads = new Set<Thread>();
   /** The process is terminated, and runs no more code. */
@@ -91,7 +91,7 @@ export class Process {
   credentials: Credentials;
 
   /** `parent` is given at fork(2). */
-  constructor(kernel: Kernel, pid: number, parent: Process | undefined) {
+  constructor(kernel: Kernel, pid: number, parent: LinuxProcess | undefined) {
     this.kernel = kernel;
     this.pid = pid;
     this.parent = parent;
@@ -107,7 +107,7 @@ export class Process {
 }
 
 export class Thread {
-  readonly process: Process;
+  readonly process: LinuxProcess;
   /** execve(2) changes it to the id of the process. */
   tid: number;
   /** The real thread, under ptrace(2). */
@@ -120,7 +120,7 @@ export class Thread {
   affinity: readonly number[];
   #credentials: Credentials;
 
-  constructor(process: Process, tid: number, tracee: Tracee, creator: Thread | undefined) {
+  constructor(process: LinuxProcess, tid: number, tracee: Tracee, creator: Thread | undefined) {
     this.process = process;
     this.tid = tid;
     this.tracee = tracee;

@@ -1,6 +1,6 @@
 /** The address space of a process. A bad address ends the current system call with `EFAULT`. */
 import { fail } from './errno.ts';
-import { type Codec, encode } from './struct.ts';
+import { type CType, encode } from './struct.ts';
 
 const PATH_MAX = 4096;
 const minPageBytes = 4096;
@@ -11,11 +11,11 @@ export abstract class Memory {
   abstract read(address: number, length: number): Buffer;
   abstract write(address: number, bytes: Uint8Array): void;
 
-  get<Value>(address: number, type: Codec<Value, never>): Value {
+  get<Value>(address: number, type: CType<Value, never>): Value {
     return type.decode(this.read(address, type.size));
   }
 
-  set<Input>(address: number, type: Codec<unknown, Input>, value: NoInfer<Input>): void {
+  set<Input>(address: number, type: CType<unknown, Input>, value: NoInfer<Input>): void {
     this.write(address, encode(type, value));
   }
 

@@ -1,7 +1,7 @@
 /** C structures, declared field by field. Fields have their natural alignment, unless the structure is packed. */
 
 /** A C type. `Input` may leave out fields, which are zero then. */
-export interface Codec<Value, Input = Value> {
+export interface CType<Value, Input = Value> {
   readonly size: number;
   readonly alignment: number;
   /** The value keeps no reference to `bytes`. */
@@ -9,10 +9,10 @@ export interface Codec<Value, Input = Value> {
   encodeInto(bytes: Buffer, offset: number, value: Input): void;
 }
 
-export type ValueOf<Type> = Type extends Codec<infer Value, never> ? Value : never;
-type InputOf<Type> = Type extends Codec<unknown, infer Input> ? Input : never;
+export type CValue<Type> = Type extends CType<infer Value, never> ? Value : never;
+type InputOf<Type> = Type extends CType<unknown, infer Input> ? Input : never;
 
-export function encode<Input>(type: Codec<unknown, Input>, value: NoInfer<Input>): Buffer {
+export function encode<Input>(type: CType<unknown, Input>, value: NoInfer<Input>): Buffer {
   const bytes = Buffer.allocUnsafe(type.size).fill(0);
   type.encodeInto(bytes, 0, value);
   return bytes;
@@ -20,9 +20,9 @@ export function encode<Input>(type: Codec<unknown, Input>, value: NoInfer<Input>
 
 function scalar<Value>(
   size: number,
-  decode: Codec<Value>['decode'],
-  encodeInto: Codec<Value>['encodeInto'],
-): Codec<Value> {
+  decode: CType<Value>['decode'],
+  encodeInto: CType<Value>['encodeInto'],
+): CType<Value> {
   return { size, alignment: size, decode, encodeInto };
 }
 
@@ -79,7 +79,7 @@ export const u64 = scalar(
 );
 
 /** `char[size]`, also for padding. A shorter value is filled with zeros. */
-export function chars(size: number): Codec<Buffer, Uint8Array | string> {
+export function chars(size: number): CType<Buffer, Uint8Array | string> {
   return {
     size,
     alignment: 1,
@@ -88,7 +88,7 @@ export function chars(size: number): Codec<Buffer, Uint8Array | string> {
   };
 }
 
-export function array<Value, Input>(type: Codec<Value, Input>, length: number): Codec<Value[], readonly Input[]> {
+export function array<Value, Input>(type: CType<Value, Input>, length: number): CType<Value[], readonly Input[]> {
   return {
     size: type.size * length,
     alignment: type.alignment,
@@ -103,11 +103,11 @@ export function alignUp(offset: number, alignment: number): number {
   return Math.ceil(offset / alignment) * alignment;
 }
 
-export function struct<Fields extends Record<string, Codec<unknown, never>>>(
+export function struct<Fields extends Record<string, CType<unknown, never>>>(
   fields: Fields,
   { isPacked = false } = {},
-): Codec<
-  { [Name in keyof Fields]: ValueOf<Fields[Name]> },
+): CType<
+  { [Name in keyof Fields]: CValue<Fields[Name]> },
   { readonly [Name in keyof Fields]?: InputOf<Fields[Name]> }
 > {
   let end = 0;

@@ -9,7 +9,7 @@ import { descriptorsOf } from '../descriptors/table.ts';
 import { findOnPath } from '../files/executable.ts';
 import type { Call, Result } from '../kernel/call.ts';
 import { CallFailure, errorName } from '../kernel/errno.ts';
-import type { ExitStatus, Kernel, Process, Subsystem } from '../kernel/kernel.ts';
+import type { ExitStatus, Kernel, LinuxProcess, Subsystem } from '../kernel/kernel.ts';
 import { SIGKILL } from '../tracer/ptrace.ts';
 import { environmentOf, execute } from './exec.ts';
 import { exitOf } from './exit.ts';
@@ -20,7 +20,7 @@ const cannotStartCode = 127;
 
 export class Commands implements Subsystem {
   readonly #kernel: Kernel;
-  readonly #running = new Map<Process, (status: ExitStatus) => void>();
+  readonly #running = new Map<LinuxProcess, (status: ExitStatus) => void>();
 
   constructor(kernel: Kernel) {
     this.#kernel = kernel;
@@ -51,7 +51,7 @@ export class Commands implements Subsystem {
     return 0;
   }
 
-  onProcessExit(process: Process): void {
+  onProcessExit(process: LinuxProcess): void {
     this.#running.get(process)?.(defined(process.status, 'the exit status'));
     this.#running.delete(process);
   }

@@ -1,7 +1,7 @@
 /** Ids of processes, process groups and sessions. */
 import type { Call, CallTable, Result } from '../kernel/call.ts';
 import { errno, fail } from '../kernel/errno.ts';
-import type { Process } from '../kernel/kernel.ts';
+import type { LinuxProcess } from '../kernel/kernel.ts';
 import { ProcessTree } from './process-tree.ts';
 
 export const identityCalls: CallTable = {
@@ -25,7 +25,7 @@ export const emulatedIdCalls: CallTable = {
 };
 
 /** The process that the first argument names. 0 is the caller. */
-export function targetProcess(call: Call): Process {
+export function targetProcess(call: Call): LinuxProcess {
   const pid = call.int(0) || call.process.pid;
   if (pid < 0) fail('ESRCH');
   if (pid === call.kernel.init?.pid) return call.kernel.init;
@@ -38,7 +38,7 @@ function setpgid(call: Call): Result {
   const target = targetProcess(call);
   const groupId = call.int(1) || target.pid;
   const { sessionId } = tree.of(call.process);
-  const isInSession = (process: Process) => tree.of(process).sessionId === sessionId;
+  const isInSession = (process: LinuxProcess) => tree.of(process).sessionId === sessionId;
   if (groupId < 0) return -errno.EINVAL;
   if (target !== call.process && target.parent !== call.process) return -errno.ESRCH;
   if (!isInSession(target) || sessionId === target.pid) return -errno.EPERM;

@@ -5,8 +5,8 @@ import { getOrCreate } from '../../../base/maps.ts';
 import { defaultDescriptorLimit, descriptorsOf, maxDescriptors } from '../descriptors/table.ts';
 import type { Call, CallTable, Result } from '../kernel/call.ts';
 import { fail } from '../kernel/errno.ts';
-import type { Process, Subsystem } from '../kernel/kernel.ts';
-import { struct, u64, type ValueOf } from '../kernel/struct.ts';
+import type { LinuxProcess, Subsystem } from '../kernel/kernel.ts';
+import { type CValue, struct, u64 } from '../kernel/struct.ts';
 import { targetProcess } from './identity-calls.ts';
 
 const RLIMIT_STACK = 3;
@@ -15,7 +15,7 @@ const RLIMIT_NOFILE = 7;
 const RLIM_INFINITY = 2n ** 64n - 1n;
 
 const rlimit = struct({ soft: u64, hard: u64 });
-type Limit = ValueOf<typeof rlimit>;
+type Limit = CValue<typeof rlimit>;
 
 /** The name and the unit of each resource, by number. */
 const resources = [
@@ -49,25 +49,25 @@ export const limitCalls: CallTable = {
   prlimit64: (call) => prlimit(call, targetProcess(call), call.int(1), call.pointer(2), call.pointer(3)),
 };
 
-export class Limits implements Subsystem {
-  readonly #processes = new WeakMap<Process, Limit[]>();
+export class ResourceLimits implements Subsystem {
+  readonly #processes = new WeakMap<LinuxProcess, Limit[]>();
 
-  of(process: Process): Limit[] {
+  of(process: LinuxProcess): Limit[] {
     const { parent } = process;
     return getOrCreate(this.#processes, process, () => [...(parent === undefined ? firstLimits : this.of(parent))]);
   }
 
-  onProcessStart(process: Process): void {
+  onProcessStart(process: LinuxProcess): void {
     this.of(process);
   }
 }
 
 /** proc_pid_limits(5). Some programs read it by column. */
-export function limitsTable(process: Process): string {
+export function limitsTable(process: LinuxProcess): string {
   const row = (name: string, soft: string, hard: string, unit: string) =>
     `${name.padEnd(26)}${soft.padEnd(21)}${hard.padEnd(21)}${unit === '' ? '' : unit.padEnd(10)}\n`;
   const textOf = (value: bigint) => (value === RLIM_INFINITY ? 'unlimited' : `${value}`);
-  const limits = process.kernel.get(Limits).of(process);
+  const limits = process.kernel.get(ResourceLimits).of(process);
   const rows = resources.map(([name, unit], resource) => {
     const { soft, hard } = defined(limits[resource], 'the limit of a resource');
     return row(`Max ${name}`, textOf(soft), textOf(hard), unit);
@@ -76,8 +76,8 @@ export function limitsTable(process: Process): string {
 }
 
 /** getrlimit(2). As in a container, not even root may raise a hard limit. */
-function prlimit(call: Call, target: Process, resource: number, newAddress: number, oldAddress: number): Result {
-  const limits = call.kernel.get(Limits).of(target);
+function prlimit(call: Call, target: LinuxProcess, resource: number, newAddress: number, oldAddress: number): Result {
+  const limits = call.kernel.get(ResourceLimits).of(target);
   const previous = limits[resource] ?? fail('EINVAL');
   if (newAddress !== 0) {
     const limit = call.memory.get(newAddress, rlimit);

@@ -2,7 +2,7 @@
 import { type Cipheriv, createCipheriv, createHash } from 'node:crypto';
 import type { MachineCalls, ProcessSpec } from '../../machine/guest.ts';
 import type { Clock } from '../kernel/clock.ts';
-import { type ExitStatus, initPid, type Kernel, Process } from '../kernel/kernel.ts';
+import { type ExitStatus, initPid, type Kernel, LinuxProcess } from '../kernel/kernel.ts';
 import { ProcessTable } from './process-table.ts';
 
 const aesBlockBytes = 16;
@@ -15,7 +15,7 @@ export class MachineKernel implements Kernel {
   readonly processSpec: ProcessSpec;
   readonly machine: MachineCalls;
   readonly clock: Clock;
-  readonly init: Process | undefined;
+  readonly init: LinuxProcess | undefined;
   readonly #instances = new Map<unknown, object>();
   #random: Cipheriv | undefined;
 
@@ -24,12 +24,12 @@ export class MachineKernel implements Kernel {
     this.machine = machine;
     this.clock = clock;
     if (!processSpec.hasInit) return;
-    this.init = new Process(this, initPid, undefined);
+    this.init = new LinuxProcess(this, initPid, undefined);
     this.init.executable = '/sbin/tutti-init';
     this.init.args = [this.init.executable];
   }
 
-  get processes(): ReadonlyMap<number, Process> {
+  get processes(): ReadonlyMap<number, LinuxProcess> {
     return this.get(ProcessTable).processes;
   }
 
@@ -40,7 +40,7 @@ export class MachineKernel implements Kernel {
     return this.#random.update(Buffer.alloc(length));
   }
 
-  terminate(process: Process, status: ExitStatus): void {
+  terminate(process: LinuxProcess, status: ExitStatus): void {
     this.get(ProcessTable).terminate(process, status);
   }
 

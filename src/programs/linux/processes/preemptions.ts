@@ -10,7 +10,7 @@ import { defined } from '../../../base/assert.ts';
 import { getOrCreate } from '../../../base/maps.ts';
 import { mix32, uniformBelow } from '../../../simulator/random/hash.ts';
 import type { PreemptionBudget } from '../../machine/preemption-budget.ts';
-import type { Kernel, Process, Thread } from '../kernel/kernel.ts';
+import type { Kernel, LinuxProcess, Thread } from '../kernel/kernel.ts';
 import { type Wait, WaitQueue } from '../kernel/wait.ts';
 import { processor } from '../processor/index.ts';
 import { describeLocation } from '../system/code-location.ts';
@@ -50,7 +50,7 @@ export class Preemptions {
   readonly #budget: PreemptionBudget;
   readonly #released = new WaitQueue();
   /** The address of each atomic instruction that steps have passed, once for each pass. */
-  readonly #atomics = new WeakMap<Process, number[]>();
+  readonly #atomics = new WeakMap<LinuxProcess, number[]>();
   #stopsSinceParking = 0;
 
   constructor(kernel: Kernel) {

@@ -1,7 +1,7 @@
 /** The live processes of a machine. Calls the hooks of the subsystems at each start, execve(2) and exit. */
 import { defined } from '../../../base/assert.ts';
 import { ProgramViolation } from '../kernel/errno.ts';
-import { type ExitStatus, type Kernel, Process, Thread } from '../kernel/kernel.ts';
+import { type ExitStatus, type Kernel, LinuxProcess, Thread } from '../kernel/kernel.ts';
 import { WaitQueue } from '../kernel/wait.ts';
 import type { Tracee } from '../tracer/tracee.ts';
 import { startWatchdogTimer } from '../tracer/watchdog.ts';
@@ -12,12 +12,12 @@ const maxProcesses = 256;
 const maxThreads = 2048;
 
 export class ProcessTable {
-  readonly processes = new Map<number, Process>();
+  readonly processes = new Map<number, LinuxProcess>();
   readonly hooks = new Hooks();
   /** Woken when a process leaves its address space, which vfork(2) waits for. */
   readonly addressSpaceReleased = new WaitQueue();
   readonly #kernel: Kernel;
-  readonly #dying: { readonly process: Process; readonly status: ExitStatus }[] = [];
+  readonly #dying: { readonly process: LinuxProcess; readonly status: ExitStatus }[] = [];
   #threadCount = 0;
 
   constructor(kernel: Kernel) {
@@ -27,7 +27,7 @@ export class ProcessTable {
   addProcess(pid: number, tracee: Tracee, creator?: Thread, sharesMemory = false): Thread {
     if (this.processes.size >= maxProcesses)
       throw new ProgramViolation('limit-exceeded', `has more than ${maxProcesses} processes`);
-    const process = new Process(this.#kernel, pid, creator?.process);
+    const process = new LinuxProcess(this.#kernel, pid, creator?.process);
     if (sharesMemory) process.addressSpace = defined(creator, 'the creator').process.addressSpace;
     this.processes.set(pid, process);
     startWatchdogTimer(tracee);
@@ -35,7 +35,7 @@ export class ProcessTable {
     return this.addThread(process, pid, tracee, creator);
   }
 
-  addThread(process: Process, tid: number, tracee: Tracee, creator: Thread | undefined): Thread {
+  addThread(process: LinuxProcess, tid: number, tracee: Tracee, creator: Thread | undefined): Thread {
     if (++this.#threadCount > maxThreads)
       throw new ProgramViolation('limit-exceeded', `has more than ${maxThreads} threads`);
     const thread = new Thread(process, tid, tracee, creator);
@@ -70,7 +70,7 @@ export class ProcessTable {
     }
   }
 
-  terminate(process: Process, status: ExitStatus): void {
+  terminate(process: LinuxProcess, status: ExitStatus): void {
     if (process.isDying) return;
     process.isDying = true;
     this.#dying.push({ process, status });

@@ -1,7 +1,7 @@
 /** Parents, zombies, process groups and sessions. See credentials(7). */
 import { defined } from '../../../base/assert.ts';
 import { ProgramViolation } from '../kernel/errno.ts';
-import { initPid, type Process, type Subsystem, type Thread } from '../kernel/kernel.ts';
+import { initPid, type LinuxProcess, type Subsystem, type Thread } from '../kernel/kernel.ts';
 import { WaitQueue } from '../kernel/wait.ts';
 import { SA_NOCLDSTOP, SA_NOCLDWAIT, SIG_IGN, SIGCHLD, SIGCONT, siginfoFrom } from '../signals/signal.ts';
 import { signalsOf } from '../signals/signals.ts';
@@ -33,24 +33,24 @@ interface Relations {
 
 export class ProcessTree implements Subsystem {
   /** Live processes and zombies, oldest first. */
-  readonly #processes = new Map<Process, Relations>();
+  readonly #processes = new Map<LinuxProcess, Relations>();
   readonly #init = relationsBelow(undefined);
 
-  of(process: Process): Relations {
+  of(process: LinuxProcess): Relations {
     return process === process.kernel.init
       ? this.#init
       : defined(this.#processes.get(process), 'the process in the tree');
   }
 
   /** `pid` is as in kill(2): one process, the caller's group (0), all others but process 1 (-1), or a group. */
-  select(caller: Process, pid: number): Process[] {
+  select(caller: LinuxProcess, pid: number): LinuxProcess[] {
     const all = [...this.#processes.keys()];
     if (pid > 0) return all.filter((process) => process.pid === pid);
     if (pid === -1) return all.filter((process) => process !== caller && process.pid !== initPid);
     return this.group(-pid || this.of(caller).groupId);
   }
 
-  group(groupId: number): Process[] {
+  group(groupId: number): LinuxProcess[] {
     return [...this.#processes.keys()].filter((process) => this.of(process).groupId === groupId);
   }
 
@@ -58,11 +58,11 @@ export class ProcessTree implements Subsystem {
     return [...this.#processes.keys()].flatMap(({ threads }) => [...threads]).find((thread) => thread.tid === tid);
   }
 
-  reap(zombie: Process): void {
+  reap(zombie: LinuxProcess): void {
     this.#processes.delete(zombie);
   }
 
-  onProcessStart(process: Process): void {
+  onProcessStart(process: LinuxProcess): void {
     if (this.#processes.size - process.kernel.processes.size >= maxZombies)
       throw new ProgramViolation(
         'limit-exceeded',
@@ -73,7 +73,7 @@ export class ProcessTree implements Subsystem {
     signalsOf(process).jobControl.add(() => this.#notifyParent(process));
   }
 
-  onProcessExit(process: Process): void {
+  onProcessExit(process: LinuxProcess): void {
     let reaper = process.parent;
     while (reaper !== undefined && !this.of(reaper).isSubreaper) reaper = reaper.parent;
     reaper ??= process.kernel.processes.get(initPid);
@@ -86,7 +86,7 @@ export class ProcessTree implements Subsystem {
     this.#notifyParent(process);
   }
 
-  #notifyParent(child: Process): void {
+  #notifyParent(child: LinuxProcess): void {
     const { parent } = child;
     if (isZombie(child) && (parent === undefined || refusesZombies(parent))) this.reap(child);
     if (parent === undefined) return;
@@ -108,17 +108,17 @@ function relationsBelow(parent: Relations | undefined): Relations {
   };
 }
 
-export function isZombie(process: Process): boolean {
+export function isZombie(process: LinuxProcess): boolean {
   return process.status !== undefined;
 }
 
-function refusesZombies(parent: Process): boolean {
+function refusesZombies(parent: LinuxProcess): boolean {
   const { handler, flags } = signalsOf(parent).action(SIGCHLD);
   return handler === SIG_IGN || (flags & SA_NOCLDWAIT) !== 0;
 }
 
 /** The change that wait(2) has not reported yet. */
-export function stateChange(child: Process): StateChange | undefined {
+export function stateChange(child: LinuxProcess): StateChange | undefined {
   const { status } = child;
   if (status !== undefined) {
     return 'code' in status ? { code: CLD_EXITED, status: status.code } : { code: CLD_KILLED, status: status.signal };
@@ -128,6 +128,6 @@ export function stateChange(child: Process): StateChange | undefined {
   return { code: jobControlSignal === SIGCONT ? CLD_CONTINUED : CLD_STOPPED, status: jobControlSignal };
 }
 
-export function childInfo(child: Process, { code, status }: StateChange): Buffer {
+export function childInfo(child: LinuxProcess, { code, status }: StateChange): Buffer {
   return siginfoFrom(child, SIGCHLD, code, BigInt(status));
 }

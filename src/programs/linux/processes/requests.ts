@@ -14,7 +14,7 @@
  */
 import { getOrCreate } from '../../../base/maps.ts';
 import type { Call } from '../kernel/call.ts';
-import type { Kernel, Process, Thread } from '../kernel/kernel.ts';
+import type { Kernel, LinuxProcess, Thread } from '../kernel/kernel.ts';
 import type { Wait } from '../kernel/wait.ts';
 import { stops } from '../tracer/ptrace.ts';
 
@@ -31,11 +31,11 @@ interface Request {
   slowUntilNs: number;
 }
 
-export class Requests {
+export class ThreadRequests {
   readonly #kernel: Kernel;
   readonly #open = new WeakMap<Thread, Request>();
-  readonly #firstReaders = new WeakMap<Process, Thread>();
-  readonly #withSeveralReaders = new WeakSet<Process>();
+  readonly #firstReaders = new WeakMap<LinuxProcess, Thread>();
+  readonly #withSeveralReaders = new WeakSet<LinuxProcess>();
 
   constructor(kernel: Kernel) {
     this.#kernel = kernel;

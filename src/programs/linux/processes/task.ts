@@ -1,7 +1,7 @@
 /** A thread as the scheduler sees it: it runs to its next ptrace stop, has its system call handled, or waits. */
 import { defined } from '../../../base/assert.ts';
 import type { Handler, Result } from '../kernel/call.ts';
-import type { Clock, Timer } from '../kernel/clock.ts';
+import type { Clock, KernelTimer } from '../kernel/clock.ts';
 import { CallFailure, errno } from '../kernel/errno.ts';
 import type { Thread } from '../kernel/kernel.ts';
 import { unsupportedCall } from '../kernel/unsupported.ts';
@@ -13,7 +13,7 @@ import { BusyWaits } from './busy-waits.ts';
 import type { Hooks } from './hooks.ts';
 import type { Polls, Waiting } from './polls.ts';
 import type { Preemptions } from './preemptions.ts';
-import type { Requests } from './requests.ts';
+import type { ThreadRequests } from './requests.ts';
 import type { Yields } from './yields.ts';
 
 /** Each system call takes this long, as the fastest real ones do. */
@@ -26,7 +26,7 @@ export interface TaskContext {
   readonly hooks: Hooks;
   readonly clock: Clock;
   readonly preemptions: Preemptions;
-  readonly requests: Requests;
+  readonly requests: ThreadRequests;
   readonly yields: Yields;
   readonly polls: Polls;
   /** Records the duration of a timeout. Some generated faults last about as long, to race with the timeout. */
@@ -47,7 +47,7 @@ export class Task {
   #waiting: Waiting = 'none';
   #lastCall: string | undefined;
   #wait: Wait | undefined;
-  #timer: Timer | undefined;
+  #timer: KernelTimer | undefined;
   #wakeup: Wakeup = 'woken';
   #isRestartable = false;
   #runsSinceWait = 0;

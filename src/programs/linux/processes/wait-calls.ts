@@ -1,7 +1,7 @@
 /** Waiting for children. */
 import type { Call, CallTable, Result } from '../kernel/call.ts';
 import { errno, fail } from '../kernel/errno.ts';
-import type { Process } from '../kernel/kernel.ts';
+import type { LinuxProcess } from '../kernel/kernel.ts';
 import { encode, i32 } from '../kernel/struct.ts';
 import type { Blocking } from '../kernel/wait.ts';
 import { siginfo } from '../signals/signal.ts';
@@ -72,9 +72,9 @@ function* waitid(call: Call): Blocking<Result> {
 
 function* waitForChild(
   { kernel, process }: Call,
-  select: (tree: ProcessTree) => readonly Process[],
+  select: (tree: ProcessTree) => readonly LinuxProcess[],
   options: number,
-): Blocking<{ child: Process; change: StateChange } | undefined> {
+): Blocking<{ child: LinuxProcess; change: StateChange } | undefined> {
   const tree = kernel.get(ProcessTree);
   for (;;) {
     const children = select(tree).filter((child) => child.parent === process);

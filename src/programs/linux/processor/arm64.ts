@@ -25,10 +25,10 @@ import {
   PR_SET_TSC,
   PR_TSC_SIGSEGV,
   type Processor,
+  type ProcessorThread,
+  type ProcessorTracee,
   readCounter,
   sharedAddress,
-  type Thread,
-  type Tracee,
 } from './processor.ts';
 
 /** In the order of include/uapi/asm-generic/unistd.h. */
@@ -262,14 +262,14 @@ function canTrapCounter(): boolean {
 }
 
 /** execve(2) resets both settings. */
-function setTraps({ tracee, process }: Thread): void {
+function setTraps({ tracee, process }: ProcessorThread): void {
   // Pointer authentication would sign return addresses with a random key.
   tracee.injectSyscall('prctl', PR_PAC_SET_ENABLED_KEYS, allAddressKeys, 0, 0, 0);
   if (tracee.injectSyscall('prctl', PR_SET_TSC, PR_TSC_SIGSEGV) < 0)
     process.kernel.machine.process.warn(`may not be deterministic if it reads ${realCounter}`);
 }
 
-function emulateInstruction(thread: Thread, signal: number): boolean {
+function emulateInstruction(thread: ProcessorThread, signal: number): boolean {
   const { tracee } = thread;
   const address = tracee.get(registers.instruction);
   const word = wordAt(tracee, address);
@@ -290,7 +290,7 @@ const maxSequenceBytes = 128;
  * Runs from a load-exclusive to its store as one step, so that no thread is parked in between. Every stop of the thread
  * clears the exclusive monitor, so the real store would always fail. The tracer stores instead: no other thread has run.
  */
-function stepAtomic(tracee: Tracee, stepOnce: () => number): number {
+function stepAtomic(tracee: ProcessorTracee, stepOnce: () => number): number {
   const start = tracee.get(registers.instruction);
   const end = isLoadExclusive(wordAt(tracee, start)) ? lastStoreAfter(tracee, start) : start;
   for (let address = start; ;) {
@@ -305,7 +305,7 @@ function stepAtomic(tracee: Tracee, stepOnce: () => number): number {
 }
 
 /** A 128-bit compare-and-swap has a store for each result of the comparison. Returns `load` if there is none. */
-function lastStoreAfter(tracee: Tracee, load: number): number {
+function lastStoreAfter(tracee: ProcessorTracee, load: number): number {
   let last = load;
   for (let address = load + instructionBytes; address <= load + maxSequenceBytes; address += instructionBytes) {
     const word = wordAt(tracee, address);
@@ -316,7 +316,7 @@ function lastStoreAfter(tracee: Tracee, load: number): number {
 }
 
 /** False if the address is bad. */
-function storeExclusive(tracee: Tracee, word: number): boolean {
+function storeExclusive(tracee: ProcessorTracee, word: number): boolean {
   const sources = field(word, 21, 1) === 1 ? [field(word, 0, 5), field(word, 10, 5)] : [field(word, 0, 5)];
   const size = 1 << field(word, 30, 2);
   const parts = sources.map((source) => encode(u64, registerValue(tracee.registers, source)).subarray(0, size));
@@ -331,10 +331,10 @@ function storeExclusive(tracee: Tracee, word: number): boolean {
   return true;
 }
 
-function wordAt({ memory }: Tracee, address: number): number {
+function wordAt({ memory }: ProcessorTracee, address: number): number {
   return wordOf(memory.peek(address, instructionBytes));
 }
 
-function setRegister(tracee: Tracee, register: number, value: number): void {
+function setRegister(tracee: ProcessorTracee, register: number, value: number): void {
   if (register !== zeroRegister) tracee.set(x(register), value);
 }

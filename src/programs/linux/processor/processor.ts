@@ -1,11 +1,11 @@
 /** All that depends on the architecture of the real processor, and the parts that the architectures share. */
 import type { MachineCalls, ProcessSpec } from '../../machine/guest.ts';
 import type { Clock } from '../kernel/clock.ts';
-import type { Codec } from '../kernel/struct.ts';
+import type { CType } from '../kernel/struct.ts';
 import type { RemoteMemory } from '../tracer/remote-memory.ts';
 
-/** The parts of `Tracee` and of the kernel's `Thread` that a processor uses. */
-export interface Tracee {
+/** The parts of `ProcessorTracee` and of the kernel's `ProcessorThread` that a processor uses. */
+export interface ProcessorTracee {
   readonly realTid: number;
   readonly registers: Buffer;
   readonly memory: RemoteMemory;
@@ -14,8 +14,8 @@ export interface Tracee {
   injectSyscall(name: string, ...args: readonly number[]): number;
 }
 
-export interface Thread {
-  readonly tracee: Tracee;
+export interface ProcessorThread {
+  readonly tracee: ProcessorTracee;
   readonly cpu: number;
   readonly process: { readonly kernel: { clock: Clock; processSpec: ProcessSpec; machine: MachineCalls } };
 }
@@ -32,8 +32,8 @@ export interface Processor {
   readonly callNumbers: ReadonlyMap<string, number>;
   /** The place of the argument `child_tid` of clone(2). */
   readonly childTidArgument: number;
-  readonly statStruct: Codec<unknown, Stat>;
-  readonly epollEvent: Codec<{ events: number; data: bigint }, { events?: number; data?: bigint }>;
+  readonly statStruct: CType<unknown, Stat>;
+  readonly epollEvent: CType<{ events: number; data: bigint }, { events?: number; data?: bigint }>;
   /** The size of the timestamps in `semid_ds`. */
   readonly semaphoreTimesBytes: number;
   /** Converts flags of open(2) from the program's values to those of `openFlags`, or back. */
@@ -67,9 +67,9 @@ export interface Processor {
   /** The kind of the instruction with which `bytes` start. */
   instructionKind(bytes: Buffer): InstructionKind;
   /** Runs the next instruction, or more if they belong together. `stepOnce` single-steps, and returns the stop. */
-  step(tracee: Tracee, kind: InstructionKind, stepOnce: () => number): number;
+  step(tracee: ProcessorTracee, kind: InstructionKind, stepOnce: () => number): number;
   /** If the next instruction only pauses a spinning thread, and is slow, replaces it with a no-op. */
-  removePause?(tracee: Tracee): void;
+  removePause?(tracee: ProcessorTracee): void;
   /** Errors are ignored, because not every machine has debug registers. */
   setBreakpoint(realTid: number, address: number | undefined): void;
   /** With this flag a thread continues at its breakpoint. Without one, it has to step over it. */
@@ -83,10 +83,10 @@ export interface Processor {
   /** The line of features in /proc/cpuinfo: its start, and the names that it may have, separated by white space. */
   readonly commonFeatures: { readonly label: string; readonly names: string };
   /** Makes the instructions trap whose results would differ between runs. Call these after execve(2) and mmap(2). */
-  setTraps(thread: Thread): void;
-  setTrapsInMapping?(thread: Thread, mapping: CodeMapping, binary: Binary): void;
+  setTraps(thread: ProcessorThread): void;
+  setTrapsInMapping?(thread: ProcessorThread, mapping: CodeMapping, binary: Binary): void;
   /** Call it at a fault. Returns false if the fault is no such trap. */
-  emulateInstruction(thread: Thread, signal: number): boolean;
+  emulateInstruction(thread: ProcessorThread, signal: number): boolean;
   /** The source of nondeterminism that this machine cannot trap, if it has one. */
   untrapped(): string | undefined;
 }
@@ -160,7 +160,7 @@ export const clockOffset = 0x1000;
 export const clockReadNs = 1009;
 
 /** The processor's counter counts nanoseconds. */
-export function readCounter({ process }: Thread): number {
+export function readCounter({ process }: ProcessorThread): number {
   const { clock } = process.kernel;
   clock.spend(clockReadNs);
   return clock.nowNs;

@@ -7,7 +7,7 @@ import { getOrCreate } from '../../../base/maps.ts';
 import { memoryMap } from '../system/memory-map.ts';
 import { functionsOf, type ReadFile } from '../tracer/elf.ts';
 import { libc } from '../tracer/libc.ts';
-import type { Binary, CodeMapping, Thread } from './processor.ts';
+import type { Binary, CodeMapping, ProcessorThread } from './processor.ts';
 import { findCpuid, rewrittenCpuid } from './x86-64-traps.ts';
 
 const SYS_arch_prctl = 158;
@@ -22,7 +22,7 @@ export function canTrapCpuid(): boolean {
 }
 
 /** Threads and child processes inherit the traps. */
-export function trapCpuidInProgram(thread: Thread): void {
+export function trapCpuidInProgram(thread: ProcessorThread): void {
   if (canTrapCpuid()) {
     thread.tracee.injectSyscall('arch_prctl', ARCH_SET_CPUID, 0);
     return;
@@ -36,7 +36,11 @@ export function trapCpuidInProgram(thread: Thread): void {
   }
 }
 
-export function trapCpuidInMapping({ tracee }: Thread, { start, end, offset }: CodeMapping, binary: Binary): void {
+export function trapCpuidInMapping(
+  { tracee }: ProcessorThread,
+  { start, end, offset }: CodeMapping,
+  binary: Binary,
+): void {
   if (canTrapCpuid()) return;
   const addresses = withFile(binary.path, 'r', (file) => cachedOffsets(file, binary))
     .map((inFile) => start + inFile - offset)

@@ -5,7 +5,7 @@
 import { defined } from '../../../base/assert.ts';
 import { libc } from '../tracer/libc.ts';
 import { SIGSEGV } from '../tracer/ptrace.ts';
-import { readCounter, type Thread } from './processor.ts';
+import { type ProcessorThread, readCounter } from './processor.ts';
 import { code, loadDecoder, registers } from './x86-64-decoder.ts';
 
 const cpuidBytes = code('0fa2');
@@ -14,14 +14,14 @@ export const rewrittenCpuid = code('f4a2');
 
 type Outputs = Record<keyof typeof registers.outputs, number>;
 
-const instructions: readonly { bytes: Buffer; emulate(thread: Thread): Partial<Outputs> }[] = [
+const instructions: readonly { bytes: Buffer; emulate(thread: ProcessorThread): Partial<Outputs> }[] = [
   { bytes: code('0f31'), emulate: rdtsc },
   { bytes: code('0f01f9'), emulate: (thread) => ({ ...rdtsc(thread), ecx: thread.cpu }) }, // rdtscp
   { bytes: cpuidBytes, emulate: cpuid },
   { bytes: rewrittenCpuid, emulate: cpuid },
 ];
 
-export function emulateInstruction(thread: Thread, signal: number): boolean {
+export function emulateInstruction(thread: ProcessorThread, signal: number): boolean {
   if (signal !== SIGSEGV) return false;
   const { tracee } = thread;
   const address = tracee.get(registers.instruction);
@@ -33,7 +33,7 @@ export function emulateInstruction(thread: Thread, signal: number): boolean {
   return true;
 }
 
-function rdtsc(thread: Thread): Partial<Outputs> {
+function rdtsc(thread: ProcessorThread): Partial<Outputs> {
   const nowNs = readCounter(thread);
   return { eax: nowNs % 2 ** 32, edx: Math.floor(nowNs / 2 ** 32) };
 }
@@ -47,7 +47,7 @@ const RDSEED = 1 << 18;
 const RDPID = 1 << 22;
 
 /** The real processor as one package, with one thread in each core. */
-function cpuid({ tracee, process, cpu }: Thread): Outputs {
+function cpuid({ tracee, process, cpu }: ProcessorThread): Outputs {
   const leaf = tracee.registers.readUInt32LE(registers.outputs.eax);
   const subleaf = tracee.registers.readUInt32LE(registers.outputs.ecx);
   const real = realCpuid(leaf, subleaf);

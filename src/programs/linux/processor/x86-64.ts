@@ -9,7 +9,7 @@ import {
   PR_SET_TSC,
   PR_TSC_SIGSEGV,
   type Processor,
-  type Tracee,
+  type ProcessorTracee,
 } from './processor.ts';
 import { canTrapCpuid, trapCpuidInMapping, trapCpuidInProgram } from './x86-64-cpuid.ts';
 import { code, effectsOf, instructionKind, registers, withoutArithmeticFlags } from './x86-64-decoder.ts';
@@ -215,7 +215,7 @@ const pause = code('f390');
 const nop = code('6690');
 
 /** A read-only page is copied first. The write fails if that page is shared, which only costs speed. */
-function removePause(tracee: Tracee): void {
+function removePause(tracee: ProcessorTracee): void {
   const address = tracee.get(registers.instruction);
   const word = Buffer.from(tracee.memory.peek(address, u64.size));
   if (word.length < u64.size || pause.compare(word, 0, pause.length) !== 0) return;
@@ -224,7 +224,7 @@ function removePause(tracee: Tracee): void {
 }
 
 /** Removes the trap flag from the copies of the flags that the program can read. */
-function step(tracee: Tracee, kind: InstructionKind, stepOnce: () => number): number {
+function step(tracee: ProcessorTracee, kind: InstructionKind, stepOnce: () => number): number {
   const stop = stepOnce();
   if (kind === 'systemCall') tracee.set(registers.savedFlags, tracee.get(registers.savedFlags) & ~trapFlag);
   if (kind === 'pushFlags' && stop === SIGTRAP) {

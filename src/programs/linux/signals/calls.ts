@@ -3,7 +3,7 @@
 import { defined } from '../../../base/assert.ts';
 import type { Call, CallTable, Result } from '../kernel/call.ts';
 import { errno, fail } from '../kernel/errno.ts';
-import type { Process } from '../kernel/kernel.ts';
+import type { LinuxProcess } from '../kernel/kernel.ts';
 import { encode, u64 } from '../kernel/struct.ts';
 import type { Blocking } from '../kernel/wait.ts';
 import { ProcessTree } from '../processes/process-tree.ts';
@@ -128,7 +128,7 @@ function kill(call: Call, info: Buffer): Result {
 }
 
 /** Like tini, the init forwards each signal that it can catch to the program. */
-function signalInit(init: Process, signal: number): Result {
+function signalInit(init: LinuxProcess, signal: number): Result {
   const [program] = init.kernel.processes.values();
   if (signal !== 0 && signal !== SIGCHLD && !maskHas(unblockable, signal))
     signalsOf(defined(program, 'the first process')).send(siginfoFrom(init, signal));

@@ -3,8 +3,8 @@
  * and no signal is blocked there. The reason: tutti makes `rdtsc` raise SIGSEGV in order to emulate it, and if SIGSEGV
  * were blocked, the kernel would reset the program's handler for it.
  */
-import { initPid, type Process, type Thread } from '../kernel/kernel.ts';
-import type { ValueOf } from '../kernel/struct.ts';
+import { initPid, type LinuxProcess, type Thread } from '../kernel/kernel.ts';
+import type { CValue } from '../kernel/struct.ts';
 import { WaitQueue } from '../kernel/wait.ts';
 import {
   ignoredByDefault,
@@ -25,7 +25,7 @@ import {
   unblockable,
 } from './signal.ts';
 
-type Action = ValueOf<typeof sigaction>;
+type Action = CValue<typeof sigaction>;
 
 interface Pending {
   readonly signal: number;
@@ -43,7 +43,7 @@ export class ProcessSignals {
   jobControlSignal: number | undefined;
   /** Whether process 1 has survived a SIGABRT for one of its threads, as abort(3) sends it. */
   isAborting = false;
-  readonly #process: Process;
+  readonly #process: LinuxProcess;
   /** Woken by each signal, for sigtimedwait(2) and signalfd(2). */
   readonly #arrivals: WaitQueue;
   readonly #actions: Map<number, Action>;
@@ -52,7 +52,7 @@ export class ProcessSignals {
   /** In the order of delivery: signals for one thread first, then by number, then by age. */
   #pending: Pending[] = [];
 
-  constructor(process: Process, parent: ProcessSignals | undefined, arrivals: WaitQueue) {
+  constructor(process: LinuxProcess, parent: ProcessSignals | undefined, arrivals: WaitQueue) {
     this.#process = process;
     this.#arrivals = arrivals;
     this.#actions = new Map(parent === undefined ? [] : parent.#actions);

@@ -1,5 +1,5 @@
 /** Signals as data: numbers, masks, default actions and `siginfo_t`. See signal(7) and sigaction(2). */
-import type { Process } from '../kernel/kernel.ts';
+import type { LinuxProcess } from '../kernel/kernel.ts';
 import { chars, encode, i32, struct, u32, u64 } from '../kernel/struct.ts';
 
 export const SIGHUP = 1;
@@ -48,7 +48,7 @@ export const siginfo = struct({
   rest: chars(96),
 });
 
-export function siginfoFrom(sender: Process, signal: number, code = SI_USER, value = 0n): Buffer {
+export function siginfoFrom(sender: LinuxProcess, signal: number, code = SI_USER, value = 0n): Buffer {
   return encode(siginfo, { signal, code, pid: sender.pid, uid: sender.credentials.uid.real, value });
 }
 

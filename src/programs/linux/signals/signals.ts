@@ -4,7 +4,7 @@ import { defined } from '../../../base/assert.ts';
 import type { MachineEvent } from '../../machine/guest.ts';
 import type { Call, Result } from '../kernel/call.ts';
 import { errno, fail } from '../kernel/errno.ts';
-import type { Kernel, Process, Subsystem, Thread } from '../kernel/kernel.ts';
+import type { Kernel, LinuxProcess, Subsystem, Thread } from '../kernel/kernel.ts';
 import { encode, u64 } from '../kernel/struct.ts';
 import { type Blocking, WaitQueue } from '../kernel/wait.ts';
 import { ProcessSignals } from './process-signals.ts';
@@ -14,13 +14,13 @@ export class Signals implements Subsystem {
   /** Woken by each signal to any process: a signalfd may be shared between processes. */
   readonly arrivals = new WaitQueue();
   readonly #kernel: Kernel;
-  readonly #processes = new WeakMap<Process, ProcessSignals>();
+  readonly #processes = new WeakMap<LinuxProcess, ProcessSignals>();
 
   constructor(kernel: Kernel) {
     this.#kernel = kernel;
   }
 
-  of(process: Process): ProcessSignals {
+  of(process: LinuxProcess): ProcessSignals {
     return defined(this.#processes.get(process), 'the signal state of a process');
   }
 
@@ -34,7 +34,7 @@ export class Signals implements Subsystem {
     else this.of(program).send(encode(siginfo, { signal, code: SI_USER }));
   }
 
-  onProcessStart(process: Process): void {
+  onProcessStart(process: LinuxProcess): void {
     this.#processes.set(process, new ProcessSignals(process, process.parent && this.of(process.parent), this.arrivals));
   }
 
@@ -69,7 +69,7 @@ export class Signals implements Subsystem {
   }
 }
 
-export function signalsOf(process: Process): ProcessSignals {
+export function signalsOf(process: LinuxProcess): ProcessSignals {
   return process.kernel.get(Signals).of(process);
 }
 

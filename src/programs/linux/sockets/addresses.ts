@@ -3,7 +3,7 @@ import { SocketAddress } from 'node:net';
 import { isIpv6 } from '../../machine/network/addresses.ts';
 import type { InetAddress } from '../../machine/network/calls.ts';
 import { fail } from '../kernel/errno.ts';
-import { array, type Codec, chars, encode, struct, u16, u32 } from '../kernel/struct.ts';
+import { array, type CType, chars, encode, struct, u16, u32 } from '../kernel/struct.ts';
 
 export const AF_UNSPEC = 0;
 export const AF_UNIX = 1;
@@ -12,7 +12,7 @@ export const AF_INET6 = 10;
 export const AF_NETLINK = 16;
 
 /** In network byte order. */
-export const be16: Codec<number> = {
+export const be16: CType<number> = {
   size: 2,
   alignment: 2,
   decode: (bytes, offset) => bytes.readUInt16BE(offset),

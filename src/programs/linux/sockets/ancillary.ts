@@ -9,7 +9,7 @@ import { fail } from '../kernel/errno.ts';
 import { alignUp, array, chars, encode, i32, i64, struct } from '../kernel/struct.ts';
 import { addressBytes } from './addresses.ts';
 import { interfacesOf } from './interfaces.ts';
-import { IPPROTO_IP, IPPROTO_IPV6, type OptionValues, SOL_SOCKET } from './option-values.ts';
+import { IPPROTO_IP, IPPROTO_IPV6, SOL_SOCKET, type SocketOptionValues } from './option-values.ts';
 import { type Ucred, ucred } from './socket.ts';
 
 const SCM_RIGHTS = 1;
@@ -48,7 +48,7 @@ export class ControlBuffer {
     this.#add(SOL_SOCKET, SCM_CREDENTIALS, encode(ucred, sender));
   }
 
-  addPacketInfo({ process }: Call, options: OptionValues, destination: string): void {
+  addPacketInfo({ process }: Call, options: SocketOptionValues, destination: string): void {
     const all = interfacesOf(process.kernel);
     // The loopback interface also has the rest of 127.0.0.0/8.
     const { index } = all.find(({ addresses }) => addresses.includes(destination)) ?? defined(all[0], 'loopback');

@@ -1,5 +1,5 @@
 /** The receive buffer of a Unix or netlink socket. */
-import { type Message, releaseRights } from './socket.ts';
+import { releaseRights, type SocketMessage } from './socket.ts';
 
 /** `net.core.rmem_default` */
 export const inboxBytes = 212_992;
@@ -8,9 +8,9 @@ const overheadBytes = 256;
 
 export class Inbox {
   unreadBytes = 0;
-  readonly #messages: Message[] = [];
+  readonly #messages: SocketMessage[] = [];
 
-  get first(): Message | undefined {
+  get first(): SocketMessage | undefined {
     return this.#messages[0];
   }
 
@@ -18,12 +18,12 @@ export class Inbox {
     return Math.max(0, inboxBytes - this.unreadBytes - overheadBytes * this.#messages.length);
   }
 
-  add(message: Message): void {
+  add(message: SocketMessage): void {
     this.#messages.push(withRetainedRights(message));
     this.unreadBytes += message.bytes.length;
   }
 
-  takeDatagram(isPeek: boolean): Message | undefined {
+  takeDatagram(isPeek: boolean): SocketMessage | undefined {
     const { first } = this;
     if (first === undefined) return undefined;
     if (isPeek) return withRetainedRights(first);
@@ -32,8 +32,8 @@ export class Inbox {
   }
 
   /** Reads across message boundaries. The result ends with the first message that carries descriptors. */
-  takeBytes(length: number, isPeek: boolean): Message | undefined {
-    const parts: Message[] = [];
+  takeBytes(length: number, isPeek: boolean): SocketMessage | undefined {
+    const parts: SocketMessage[] = [];
     let count = 0;
     for (const message of this.#messages) {
       parts.push(message);
@@ -60,7 +60,7 @@ export class Inbox {
 }
 
 /** Each copy of a message holds a reference to the open files that it passes. */
-function withRetainedRights(message: Message): Message {
+function withRetainedRights(message: SocketMessage): SocketMessage {
   for (const description of message.rights ?? []) description.retain();
   return message;
 }

@@ -3,7 +3,7 @@
 import { type MaybeBlocking, O_CLOEXEC, O_NONBLOCK } from '../descriptors/description.ts';
 import { addPair } from '../descriptors/pipe.ts';
 import { descriptorsOf } from '../descriptors/table.ts';
-import { Transfer } from '../descriptors/transfer.ts';
+import { IoTransfer } from '../descriptors/transfer.ts';
 import type { Call, CallTable, Result } from '../kernel/call.ts';
 import { fail } from '../kernel/errno.ts';
 import type { Blocking } from '../kernel/wait.ts';
@@ -102,7 +102,7 @@ function listen(call: Call): Result {
 function* accept(call: Call, flags: number): Blocking<Result> {
   const listener = socketOf(call);
   if (flags & ~creationFlags) fail('EINVAL');
-  const { socket, name } = yield* new Transfer(call, listener, 'read').whenReady(() => listener.accept());
+  const { socket, name } = yield* new IoTransfer(call, listener, 'read').whenReady(() => listener.accept());
   try {
     if (call.pointer(1) !== 0) writeName(call, 1, name);
     return descriptorsOf(call.process).add(withFlags(socket, flags), flags);

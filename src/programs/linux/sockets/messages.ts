@@ -1,13 +1,21 @@
 /** Calls that send and receive on sockets. Left out: urgent data, the error queue and TCP Fast Open. */
 import { O_CLOEXEC, type Vectors } from '../descriptors/description.ts';
-import { gather, readVectors, scatter, singleVector, Transfer, totalLength } from '../descriptors/transfer.ts';
+import { gather, IoTransfer, readVectors, scatter, singleVector, totalLength } from '../descriptors/transfer.ts';
 import type { Call, CallTable, Result } from '../kernel/call.ts';
 import { CallFailure, fail } from '../kernel/errno.ts';
 import { i32, i64, struct, u32 } from '../kernel/struct.ts';
 import { unsupported } from '../kernel/unsupported.ts';
 import type { Blocking } from '../kernel/wait.ts';
 import { ControlBuffer, decodeRights } from './ancillary.ts';
-import { type Message, readName, releaseRights, SOCK_STREAM, type Socket, socketOf, writeName } from './socket.ts';
+import {
+  readName,
+  releaseRights,
+  SOCK_STREAM,
+  type Socket,
+  type SocketMessage,
+  socketOf,
+  writeName,
+} from './socket.ts';
 import { TcpSocket } from './tcp.ts';
 
 const MSG_OOB = 0x1;
@@ -71,12 +79,12 @@ function destination(call: Call, address: number, length: number): Buffer | unde
 }
 
 /** Descriptors travel with the first byte. */
-function send(call: Call, message: Message, flags: number): Blocking<Result> {
+function send(call: Call, message: SocketMessage, flags: number): Blocking<Result> {
   const socket = socketOf(call);
   if (flags & MSG_OOB) unsupported(call, 'urgent data (MSG_OOB)', 'EOPNOTSUPP');
   if (flags & MSG_FASTOPEN) fail('EOPNOTSUPP');
   const options = { neverWaits: (flags & MSG_DONTWAIT) !== 0, neverSignals: (flags & MSG_NOSIGNAL) !== 0 };
-  return new Transfer(call, socket, 'write', options).writeAll(message.bytes, (bytes) =>
+  return new IoTransfer(call, socket, 'write', options).writeAll(message.bytes, (bytes) =>
     socket.send(call, bytes.length === message.bytes.length ? message : { bytes }),
   );
 }
@@ -121,16 +129,16 @@ function* recvmsg(call: Call, address: number, flags: number): Blocking<Result> 
 }
 
 /** With `MSG_TRUNC`, TCP discards the bytes. */
-function store({ memory }: Call, socket: Socket, vectors: Vectors, { bytes }: Message, flags: number): Result {
+function store({ memory }: Call, socket: Socket, vectors: Vectors, { bytes }: SocketMessage, flags: number): Result {
   if (!(flags & MSG_TRUNC && socket instanceof TcpSocket)) scatter(memory, vectors, bytes);
   return flags & MSG_TRUNC ? bytes.length : Math.min(bytes.length, totalLength(vectors));
 }
 
-function receive(call: Call, socket: Socket, length: number, flags: number): Blocking<Message> {
+function receive(call: Call, socket: Socket, length: number, flags: number): Blocking<SocketMessage> {
   if (flags & MSG_OOB) fail('EINVAL');
   if (flags & MSG_ERRQUEUE) fail('EAGAIN');
   const isPeek = (flags & MSG_PEEK) !== 0;
-  const transfer = new Transfer(call, socket, 'read', { neverWaits: (flags & MSG_DONTWAIT) !== 0 });
+  const transfer = new IoTransfer(call, socket, 'read', { neverWaits: (flags & MSG_DONTWAIT) !== 0 });
   const receivePart = (maxBytes: number) => transfer.whenReady(() => socket.receive(call, maxBytes, isPeek));
   return flags & MSG_WAITALL && socket.type === SOCK_STREAM && !isPeek
     ? receiveAll(socket, length, receivePart)
@@ -141,8 +149,8 @@ function receive(call: Call, socket: Socket, length: number, flags: number): Blo
 function* receiveAll(
   socket: Socket,
   length: number,
-  receivePart: (maxBytes: number) => Blocking<Message>,
-): Blocking<Message> {
+  receivePart: (maxBytes: number) => Blocking<SocketMessage>,
+): Blocking<SocketMessage> {
   let last = yield* receivePart(length);
   const parts = [last.bytes];
   try {

@@ -12,7 +12,7 @@ import { alignUp, encode, i32, struct, u8, u16, u32 } from '../kernel/struct.ts'
 import { AF_INET, AF_INET6, AF_NETLINK, AF_UNSPEC, addressBytes } from './addresses.ts';
 import { Inbox } from './inbox.ts';
 import { interfacesOf, type NetworkInterface } from './interfaces.ts';
-import { type Message, Socket } from './socket.ts';
+import { Socket, type SocketMessage } from './socket.ts';
 
 const NLMSG_ERROR = 2;
 const NLMSG_DONE = 3;
@@ -91,7 +91,7 @@ export class NetlinkSocket extends Socket {
     return encode(sockaddrNl, { family: AF_NETLINK });
   }
 
-  send(call: Call, message: Message): number {
+  send(call: Call, message: SocketMessage): number {
     const request = Buffer.from(message.bytes);
     if (request.length < nlmsghdr.size) fail('EINVAL');
     if (this.#receiveBuffer.freeBytes === 0) fail('ENOBUFS');
@@ -105,7 +105,7 @@ export class NetlinkSocket extends Socket {
     return request.length;
   }
 
-  receive(_call: Call, _length: number, isPeek: boolean): Message | undefined {
+  receive(_call: Call, _length: number, isPeek: boolean): SocketMessage | undefined {
     return this.#receiveBuffer.takeDatagram(isPeek);
   }
 

@@ -65,12 +65,12 @@ export function optionNamed(level: number, number: number): OptionName | undefin
   return names.find((name) => declarations[name][0] === level && declarations[name][1] === number);
 }
 
-export class OptionValues {
+export class SocketOptionValues {
   /** `SO_LINGER`. Only a time of 0 has an effect. */
   lingerSeconds: number | undefined;
   readonly #values: Map<OptionName, number>;
 
-  constructor(inherited?: OptionValues) {
+  constructor(inherited?: SocketOptionValues) {
     this.#values = new Map(inherited === undefined ? [] : inherited.#values);
     this.lingerSeconds = inherited?.lingerSeconds;
   }

@@ -1,7 +1,7 @@
 /** Calls that read and set socket options. An unknown option fails as on a kernel without it. */
 import type { Call, CallTable, Result } from '../kernel/call.ts';
 import { type ErrnoName, errno, fail } from '../kernel/errno.ts';
-import { type Codec, encode, i32, struct, timeval, type ValueOf } from '../kernel/struct.ts';
+import { type CType, type CValue, encode, i32, struct, timeval } from '../kernel/struct.ts';
 import { AF_INET, AF_INET6 } from './addresses.ts';
 import { IPPROTO_IPV6, IPPROTO_TCP, IPPROTO_UDP, type OptionName, optionNamed, SOL_SOCKET } from './option-values.ts';
 import { SOCK_STREAM, type Socket, socketOf, ucred } from './socket.ts';
@@ -60,7 +60,7 @@ function optionBytes(socket: Socket, name: OptionName): Buffer {
 function setsockopt(call: Call): Result {
   const socket = socketOf(call);
   const name = optionOf(call, socket);
-  const readValue = <Value>(type: Codec<Value, never>) =>
+  const readValue = <Value>(type: CType<Value, never>) =>
     call.int(4) < type.size ? fail('EINVAL') : call.memory.get(call.pointer(3), type);
   if (name === 'SO_LINGER') {
     const { isOn, seconds } = readValue(linger);
@@ -72,7 +72,7 @@ function setsockopt(call: Call): Result {
   return 0;
 }
 
-function timeoutNsOf({ seconds, microseconds }: ValueOf<typeof timeval>): number {
+function timeoutNsOf({ seconds, microseconds }: CValue<typeof timeval>): number {
   return microseconds < 0 || microseconds >= 1e6 ? fail('EDOM') : seconds * 1e9 + microseconds * 1e3;
 }
 

@@ -1,13 +1,13 @@
 /** The interface of all sockets, as in socket(7). A name is the bytes of a `struct sockaddr`. */
 
-import type { Failure } from '../../machine/failure.ts';
+import type { FailedCall } from '../../machine/failure.ts';
 import { type MaybeBlocking, O_RDWR, OpenDescription, POLLHUP, POLLIN, POLLOUT } from '../descriptors/description.ts';
 import { descriptorsOf } from '../descriptors/table.ts';
 import type { Call, Result } from '../kernel/call.ts';
 import { fail } from '../kernel/errno.ts';
-import { i32, struct, u32, type ValueOf } from '../kernel/struct.ts';
+import { type CValue, i32, struct, u32 } from '../kernel/struct.ts';
 import { interfaceIoctl } from './interfaces.ts';
-import { OptionValues } from './option-values.ts';
+import { SocketOptionValues } from './option-values.ts';
 
 export const SOCK_STREAM = 1;
 export const SOCK_DGRAM = 2;
@@ -17,14 +17,14 @@ export const SOCK_SEQPACKET = 5;
 const SIOCOUTQ = 0x5411;
 
 export const ucred = struct({ pid: i32, uid: u32, gid: u32 });
-export type Ucred = ValueOf<typeof ucred>;
+export type Ucred = CValue<typeof ucred>;
 
 /** `SO_PEERCRED` reports the effective ids, and `SCM_CREDENTIALS` the real ones. */
 export function ucredOf({ process, thread: { credentials } }: Call, kind: 'real' | 'effective'): Ucred {
   return { pid: process.pid, uid: credentials.uid[kind], gid: credentials.gid[kind] };
 }
 
-export interface Message {
+export interface SocketMessage {
   readonly bytes: Uint8Array;
   /** The destination of a sent message, or the source of a received one. */
   readonly name?: Buffer | undefined;
@@ -36,7 +36,7 @@ export interface Message {
   readonly destination?: string;
 }
 
-export const endOfStream: Message = { bytes: new Uint8Array(0) };
+export const endOfStream: SocketMessage = { bytes: new Uint8Array(0) };
 
 export interface Directions {
   read: boolean;
@@ -47,11 +47,11 @@ export abstract class Socket extends OpenDescription {
   readonly kind = 'socket';
   readonly family: number;
   readonly type: number;
-  options = new OptionValues();
+  options = new SocketOptionValues();
   isListening = false;
   /** `SO_PEERCRED` */
   peerCredentials: Ucred = { pid: 0, uid: -1, gid: -1 };
-  protected error: Failure | undefined;
+  protected error: FailedCall | undefined;
   protected readonly isShutDown: Directions = { read: false, write: false };
 
   constructor(family: number, type: number) {
@@ -65,9 +65,9 @@ export abstract class Socket extends OpenDescription {
   abstract localName(): Buffer;
   abstract peerName(): Buffer;
   /** The number of bytes accepted, or undefined if the buffer is full. */
-  abstract send(call: Call, message: Message): number | undefined;
+  abstract send(call: Call, message: SocketMessage): number | undefined;
   /** Undefined if nothing has arrived. A datagram is returned whole, even if it is longer than `length`. */
-  abstract receive(call: Call, length: number, isPeek: boolean): Message | undefined;
+  abstract receive(call: Call, length: number, isPeek: boolean): SocketMessage | undefined;
 
   listen(_call: Call): void {
     fail('EOPNOTSUPP');
@@ -85,7 +85,7 @@ export abstract class Socket extends OpenDescription {
   }
 
   /** `SO_ERROR` */
-  takeError(): Failure | undefined {
+  takeError(): FailedCall | undefined {
     const { error } = this;
     this.error = undefined;
     return error;
@@ -112,7 +112,7 @@ export abstract class Socket extends OpenDescription {
   }
 }
 
-export function releaseRights(message: Message | undefined): void {
+export function releaseRights(message: SocketMessage | undefined): void {
   for (const description of message?.rights ?? []) description.release();
 }
 

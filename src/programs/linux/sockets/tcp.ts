@@ -1,18 +1,18 @@
 /** TCP sockets, as in tcp(7). They wrap the sockets of the simulated machine, so all network faults apply. */
-import { type Failure, isFailure } from '../../machine/failure.ts';
+import { type FailedCall, isFailure } from '../../machine/failure.ts';
 import type { MachineEvent } from '../../machine/guest.ts';
 import { isIpv6, isLoopback, isWildcard, unmapIpv4 } from '../../machine/network/addresses.ts';
 import type { InetAddress, SocketCalls, SocketEvent, SocketId, SocketStatus } from '../../machine/network/calls.ts';
 import { POLLERR, POLLHUP, POLLIN, POLLOUT, POLLRDHUP } from '../descriptors/description.ts';
-import { Transfer } from '../descriptors/transfer.ts';
+import { IoTransfer } from '../descriptors/transfer.ts';
 import type { Call, Result } from '../kernel/call.ts';
 import { CallFailure, fail, orFail } from '../kernel/errno.ts';
 import type { Kernel, Subsystem } from '../kernel/kernel.ts';
 import type { Blocking } from '../kernel/wait.ts';
-import { Requests } from '../processes/requests.ts';
+import { ThreadRequests } from '../processes/requests.ts';
 import { AF_INET, decodeInet, encodeInet } from './addresses.ts';
-import { OptionValues } from './option-values.ts';
-import { type Directions, endOfStream, type Message, SOCK_STREAM, Socket } from './socket.ts';
+import { SocketOptionValues } from './option-values.ts';
+import { type Directions, endOfStream, SOCK_STREAM, Socket, type SocketMessage } from './socket.ts';
 
 /** Passes the machine's events on to the sockets. */
 export class TcpSockets implements Subsystem {
@@ -76,7 +76,7 @@ export class TcpSocket extends Socket {
     if (id === undefined) return undefined;
     const socket = new TcpSocket(this.#kernel, this.family, this.uid, id).retain();
     const peer = orFail(this.#machine.peerAddress(id, { evenIfClosed: true })) as InetAddress;
-    socket.options = new OptionValues(this.options);
+    socket.options = new SocketOptionValues(this.options);
     socket.#isLoopback = isLoopback(unmapIpv4(peer.address));
     Object.assign(socket.timeoutsNs, this.timeoutsNs);
     return { socket, name: encodeInet(peer) };
@@ -87,7 +87,7 @@ export class TcpSocket extends Socket {
     if (!isRepeated) this.#startConnecting(decodeInet(name, this.family));
     if (!isRepeated && this.isNonBlocking) fail('EINPROGRESS');
     try {
-      return yield* new Transfer(call, this, 'write').whenReady(() => this.#finishConnecting());
+      return yield* new IoTransfer(call, this, 'write').whenReady(() => this.#finishConnecting());
     } catch (error) {
       if (error instanceof CallFailure && error.errno === 'EAGAIN') fail(isRepeated ? 'EALREADY' : 'EINPROGRESS');
       throw error;
@@ -109,19 +109,19 @@ export class TcpSocket extends Socket {
     return encodeInet(orFail(this.#machine.peerAddress(this.#id)) as InetAddress);
   }
 
-  send(call: Call, { bytes }: Message): number | undefined {
-    this.#kernel.get(Requests).onWrite(call);
+  send(call: Call, { bytes }: SocketMessage): number | undefined {
+    this.#kernel.get(ThreadRequests).onWrite(call);
     const count = unlessWouldBlock(this.#machine.write(this.#id, bytes));
     this.#seen.isWritable &&= count === bytes.length;
     return count;
   }
 
-  receive(call: Call, length: number, isPeek: boolean): Message | undefined {
+  receive(call: Call, length: number, isPeek: boolean): SocketMessage | undefined {
     if (this.#status.state === 'established' && !(this.poll() & POLLIN)) return undefined;
     const bytes = unlessWouldBlock(isPeek ? this.#machine.peek(this.#id, length) : this.#read(length));
     this.#hasReadableEvent &&= this.#status.isReadable;
     if (bytes === undefined) return this.isShutDown.read ? endOfStream : undefined;
-    if (bytes.length > 0) this.#kernel.get(Requests).onRead(call);
+    if (bytes.length > 0) this.#kernel.get(ThreadRequests).onRead(call);
     return { bytes };
   }
 
@@ -134,7 +134,7 @@ export class TcpSocket extends Socket {
     else if (directions.read || !this.isListening) this.#disconnect();
   }
 
-  override takeError(): Failure | undefined {
+  override takeError(): FailedCall | undefined {
     return this.#machine.takeError(this.#id);
   }
 
@@ -208,7 +208,7 @@ export class TcpSocket extends Socket {
    * The machine sometimes returns fewer bytes than it has. After a FIN this method reads on, because programs then
    * treat a short read as the last one.
    */
-  #read(length: number): Uint8Array | Failure {
+  #read(length: number): Uint8Array | FailedCall {
     const { isAtEof, unreadBytes } = this.#status;
     if (!isAtEof || unreadBytes === 0) return this.#machine.read(this.#id, length);
     const parts: Uint8Array[] = [];
@@ -253,6 +253,6 @@ export class TcpSocket extends Socket {
   }
 }
 
-function unlessWouldBlock<Value>(result: Value | Failure): Value | undefined {
+function unlessWouldBlock<Value>(result: Value | FailedCall): Value | undefined {
   return isFailure(result) && result.errno === 'EAGAIN' ? undefined : orFail(result);
 }

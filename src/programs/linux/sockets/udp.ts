@@ -1,5 +1,5 @@
 /** UDP sockets, as in udp(7). They wrap the sockets of the simulated machine, so all network faults apply. */
-import { type Failure, isFailure } from '../../machine/failure.ts';
+import { type FailedCall, isFailure } from '../../machine/failure.ts';
 import type { MachineEvent } from '../../machine/guest.ts';
 import type { InetAddress, SocketId, UdpCalls } from '../../machine/network/calls.ts';
 import { POLLERR, POLLIN, POLLOUT } from '../descriptors/description.ts';
@@ -7,7 +7,7 @@ import type { Call, Result } from '../kernel/call.ts';
 import { fail, orFail } from '../kernel/errno.ts';
 import type { Kernel, Subsystem } from '../kernel/kernel.ts';
 import { AF_INET, AF_UNSPEC, decodeInet, encodeInet, familyOf } from './addresses.ts';
-import { endOfStream, type Message, SOCK_DGRAM, Socket } from './socket.ts';
+import { endOfStream, SOCK_DGRAM, Socket, type SocketMessage } from './socket.ts';
 
 /** Passes the machine's events on to the sockets. */
 export class UdpSockets implements Subsystem {
@@ -63,20 +63,20 @@ export class UdpSocket extends Socket {
     return encodeInet(this.#machine.status(this.#id).peer ?? fail('ENOTCONN'));
   }
 
-  send(_call: Call, { bytes, name }: Message): number {
+  send(_call: Call, { bytes, name }: SocketMessage): number {
     const receiver = orFail(this.#machine.send(this.#id, bytes, name && this.#decode(name)));
     if (receiver !== undefined) this.#sockets.byId.get(receiver)?.onArrival();
     return bytes.length;
   }
 
-  receive(_call: Call, _length: number, isPeek: boolean): Message | undefined {
+  receive(_call: Call, _length: number, isPeek: boolean): SocketMessage | undefined {
     const result = this.#machine.receive(this.#id, isPeek);
     if (isFailure(result) && result.errno === 'EAGAIN') return this.isShutDown.read ? endOfStream : undefined;
     const { bytes, from, destination } = orFail(result);
     return { bytes, name: encodeInet(from), destination };
   }
 
-  override takeError(): Failure | undefined {
+  override takeError(): FailedCall | undefined {
     return this.#machine.takeError(this.#id);
   }
 

@@ -9,14 +9,14 @@ import { fail, orFail } from '../kernel/errno.ts';
 import type { Kernel } from '../kernel/kernel.ts';
 import { AF_UNIX, decodeUnix, encodeUnix } from './addresses.ts';
 import { Inbox, inboxBytes } from './inbox.ts';
-import { OptionValues } from './option-values.ts';
+import { SocketOptionValues } from './option-values.ts';
 import {
   type Directions,
   endOfStream,
-  type Message,
   SOCK_DGRAM,
   SOCK_STREAM,
   Socket,
+  type SocketMessage,
   type Ucred,
   ucredOf,
 } from './socket.ts';
@@ -125,7 +125,7 @@ export class UnixSocket extends Socket {
     if (this.#peer !== undefined) fail('EISCONN');
     const accepted = this.createPeer(ucredOf(call, 'effective'), target.peerCredentials);
     accepted.#path = target.#path;
-    accepted.options = new OptionValues(target.options);
+    accepted.options = new SocketOptionValues(target.options);
     target.#acceptQueue.push(accepted.retain());
     target.notify(POLLIN);
     this.notify(POLLOUT);
@@ -140,7 +140,7 @@ export class UnixSocket extends Socket {
     return this.#peer?.localName() ?? fail('ENOTCONN');
   }
 
-  send(call: Call, message: Message): number | undefined {
+  send(call: Call, message: SocketMessage): number | undefined {
     const isStream = this.type === SOCK_STREAM;
     const target =
       message.name && this.type === SOCK_DGRAM ? this.#find(call, message.name) : (this.#peer ?? fail('ENOTCONN'));
@@ -159,7 +159,7 @@ export class UnixSocket extends Socket {
     return bytes.length;
   }
 
-  receive(_call: Call, length: number, isPeek: boolean): Message | undefined {
+  receive(_call: Call, length: number, isPeek: boolean): SocketMessage | undefined {
     if (this.#peer === undefined && this.type !== SOCK_DGRAM) fail(this.type === SOCK_STREAM ? 'EINVAL' : 'ENOTCONN');
     const message =
       this.type === SOCK_STREAM ? this.#inbox.takeBytes(length, isPeek) : this.#inbox.takeDatagram(isPeek);

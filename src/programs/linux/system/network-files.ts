@@ -3,7 +3,7 @@ import { defined } from '../../../base/assert.ts';
 import type { SocketStatus } from '../../machine/network/calls.ts';
 import type { FrameCounter } from '../../machine/network/interface-counters.ts';
 import { AnonymousInodes } from '../files/anonymous-inodes.ts';
-import type { Kernel, Process } from '../kernel/kernel.ts';
+import type { Kernel, LinuxProcess } from '../kernel/kernel.ts';
 import { AF_INET, AF_INET6, addressBytes } from '../sockets/addresses.ts';
 import { interfacesOf, type NetworkInterface } from '../sockets/interfaces.ts';
 import { TcpSockets } from '../sockets/tcp.ts';
@@ -15,7 +15,7 @@ const deviceFiles: Readonly<Record<string, (device: NetworkInterface) => string 
   type: ({ hardwareType }) => hardwareType,
 };
 
-export const networkFiles: Readonly<Record<string, string | ((process: Process) => string)>> = {
+export const networkFiles: Readonly<Record<string, string | ((process: LinuxProcess) => string)>> = {
   '/proc/net/dev': ({ kernel }) => traffic(kernel),
   // All machines are in 10.0.0.0/8, and there is no gateway.
   '/proc/net/route': [
@@ -28,7 +28,7 @@ export const networkFiles: Readonly<Record<string, string | ((process: Process) 
     ['lo', 'eth0'].flatMap((name) =>
       Object.entries(deviceFiles).map(([file, textOf]) => [
         `/sys/class/net/${name}/${file}`,
-        ({ kernel }: Process) => {
+        ({ kernel }: LinuxProcess) => {
           const device = interfacesOf(kernel).find((each) => each.name === name);
           return `${textOf(defined(device, name))}\n`;
         },

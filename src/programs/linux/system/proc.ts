@@ -5,7 +5,7 @@ import { readFileSync } from 'node:fs';
 import { posix } from 'node:path';
 import { descriptorsOf, maxDescriptors } from '../descriptors/table.ts';
 import { CAP_LAST_CAP, type Ids } from '../kernel/credentials.ts';
-import { initPid, type Kernel, type Process } from '../kernel/kernel.ts';
+import { initPid, type Kernel, type LinuxProcess } from '../kernel/kernel.ts';
 import { limitsTable } from '../processes/limits.ts';
 import { ProcessTree } from '../processes/process-tree.ts';
 import { processor } from '../processor/index.ts';
@@ -27,7 +27,7 @@ import { networkFiles } from './network-files.ts';
 export type Content = string | readonly string[] | { readonly target: string };
 
 /** File contents by path. Directories are derived from the paths. */
-type Files = Readonly<Record<string, string | ((process: Process) => Content)>>;
+type Files = Readonly<Record<string, string | ((process: LinuxProcess) => Content)>>;
 
 const residentPages = residentBytes / processor.pageBytes;
 /** A random UUID has two more digits, which are fixed. */
@@ -109,7 +109,7 @@ const processFiles: Files = {
   '/mountinfo': '1 1 8:1 / / rw - ext4 /dev/sda1 rw\n',
   '/mounts': '/dev/sda1 / ext4 rw 0 0\n',
   // Redis does not start on arm64 without it. Elsewhere programs read it only for statistics, and often.
-  ...(processor.names.common === 'arm64' && { '/smaps': (process: Process) => maps(process, true) }),
+  ...(processor.names.common === 'arm64' && { '/smaps': (process: LinuxProcess) => maps(process, true) }),
   '/stat': processStat,
   '/statm': `${residentPages} ${residentPages} 0 0 0 0 0\n`,
   '/status': processStatus,
@@ -117,7 +117,7 @@ const processFiles: Files = {
 };
 
 /** `path` is absolute and normalized. The directory of a thread shows its process. */
-export function procContent(reader: Process, path: string): Content | undefined {
+export function procContent(reader: LinuxProcess, path: string): Content | undefined {
   const [, pid, tid, rest = ''] = /^\/proc\/(self(?=\/)|\d+)(?:\/task\/(\d+))?(\/.*)?$/.exec(path) ?? [];
   if (pid === undefined) return find(filesOf(reader.kernel), reader, path);
   const process = processAt(reader, path);
@@ -129,16 +129,16 @@ export function procContent(reader: Process, path: string): Content | undefined 
 }
 
 /** The process whose directory in /proc holds `path`. */
-export function processAt(reader: Process, path: string): Process | undefined {
+export function processAt(reader: LinuxProcess, path: string): LinuxProcess | undefined {
   const [, pid] = /^\/proc\/(self|\d+)(\/|$)/.exec(path) ?? [];
   return pid === 'self' ? reader : processWithId(reader.kernel, Number(pid));
 }
 
-function processWithId({ init, processes }: Kernel, pid: number): Process | undefined {
+function processWithId({ init, processes }: Kernel, pid: number): LinuxProcess | undefined {
   return pid === init?.pid ? init : processes.get(pid);
 }
 
-function find(files: Files, process: Process, path: string): Content | undefined {
+function find(files: Files, process: LinuxProcess, path: string): Content | undefined {
   const file = files[path];
   if (file !== undefined) return typeof file === 'string' ? file : file(process);
   const names = namesIn(files, path);
@@ -165,14 +165,14 @@ function uuidOf(bytes: Buffer): string {
 }
 
 /** proc_pid_environ(5). The real kernel reads it from the memory of the process. */
-function environment({ kernel, threads: [thread] }: Process): string {
+function environment({ kernel, threads: [thread] }: LinuxProcess): string {
   if (thread !== undefined) return readFileSync(`/proc/${thread.tracee.realTid}/environ`, 'utf8');
   return Object.entries(kernel.processSpec.env)
     .map(([name, value]) => `${name}=${value}\0`)
     .join('');
 }
 
-function nameOf({ executable, threads: [thread] }: Process): string {
+function nameOf({ executable, threads: [thread] }: LinuxProcess): string {
   return thread?.tracee.name ?? posix.basename(executable);
 }
 
@@ -204,7 +204,7 @@ function machineStat({ clock, processSpec: { cpus } }: Kernel): string {
 }
 
 /** proc_pid_stat(5), with 52 fields, indexed by field number. */
-function processStat(process: Process): string {
+function processStat(process: LinuxProcess): string {
   const { groupId, sessionId } = process.kernel.get(ProcessTree).of(process);
   const known: Record<number, number | string> = {
     1: process.pid,
@@ -221,7 +221,7 @@ function processStat(process: Process): string {
 }
 
 /** proc_pid_status(5) */
-function processStatus(process: Process): string {
+function processStatus(process: LinuxProcess): string {
   const {
     credentials,
     kernel,
@@ -258,7 +258,7 @@ function processStatus(process: Process): string {
  * proc_pid_maps(5), where glibc finds the stack of the main thread, or proc_pid_smaps(5). The real counts of pages
  * differ between runs, so all writable pages count as dirty and shared, as just after fork(2).
  */
-function maps({ threads: [thread] }: Process, hasSizes: boolean): string {
+function maps({ threads: [thread] }: LinuxProcess, hasSizes: boolean): string {
   const hex = (value: number) => value.toString(16).padStart(8, '0');
   if (thread === undefined) return '';
   const entries = memoryMap(thread).map(({ start, end, permissions, offset, name }) => {

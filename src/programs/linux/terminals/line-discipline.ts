@@ -4,11 +4,11 @@
  */
 import { defined } from '../../../base/assert.ts';
 import { ByteQueue } from '../../machine/network/byte-queue.ts';
-import { array, struct, u8, u32, type ValueOf } from '../kernel/struct.ts';
+import { array, type CValue, struct, u8, u32 } from '../kernel/struct.ts';
 import { SIGINT, SIGQUIT, SIGTSTP } from '../signals/signal.ts';
 
 export const termios = struct({ input: u32, output: u32, control: u32, local: u32, line: u8, keys: array(u8, 19) });
-type Termios = ValueOf<typeof termios>;
+type Termios = CValue<typeof termios>;
 
 const INLCR = 0o100;
 const IGNCR = 0o200;

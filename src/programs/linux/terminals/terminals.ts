@@ -7,7 +7,7 @@ import { O_RDWR, OpenDescription, POLLERR, POLLHUP, POLLIN, POLLOUT } from '../d
 import { descriptorsOf } from '../descriptors/table.ts';
 import type { Call, Result } from '../kernel/call.ts';
 import { fail } from '../kernel/errno.ts';
-import type { Kernel, Process, Subsystem } from '../kernel/kernel.ts';
+import type { Kernel, LinuxProcess, Subsystem } from '../kernel/kernel.ts';
 import { encode, i32, u64 } from '../kernel/struct.ts';
 import { ProcessTree } from '../processes/process-tree.ts';
 import { SI_KERNEL, SIGCONT, SIGHUP, SIGWINCH, siginfo } from '../signals/signal.ts';
@@ -49,12 +49,12 @@ export class Terminals implements Subsystem {
   }
 
   /** The controlling terminal, /dev/tty. */
-  of(process: Process): Terminal | undefined {
+  of(process: LinuxProcess): Terminal | undefined {
     const { sessionId } = process.kernel.get(ProcessTree).of(process);
     return this.#terminals.find(({ session }) => session?.leader.pid === sessionId);
   }
 
-  onProcessExit(process: Process): void {
+  onProcessExit(process: LinuxProcess): void {
     const terminal = this.#terminals.find(({ session }) => session?.leader === process);
     if (terminal === undefined) return;
     terminal.signalForeground(SIGHUP);
@@ -68,7 +68,7 @@ class Terminal {
   readonly slave: Slave;
   readonly discipline = new LineDiscipline();
   /** The session whose controlling terminal this is. */
-  session: { readonly leader: Process; foregroundGroup: number } | undefined;
+  session: { readonly leader: LinuxProcess; foregroundGroup: number } | undefined;
   isLocked = true;
   readonly #kernel: Kernel;
   /** `struct winsize` */
@@ -92,7 +92,7 @@ class Terminal {
   }
 
   /** Only the leader of a session without a terminal can take control. */
-  takeControl(process: Process): boolean {
+  takeControl(process: LinuxProcess): boolean {
     const { sessionId, groupId } = this.#kernel.get(ProcessTree).of(process);
     if (sessionId === process.pid && this.#kernel.get(Terminals).of(process) === undefined)
       this.session ??= { leader: process, foregroundGroup: groupId };
@@ -151,7 +151,7 @@ class Terminal {
   }
 }
 
-function send(process: Process, signal: number): void {
+function send(process: LinuxProcess, signal: number): void {
   signalsOf(process).send(encode(siginfo, { signal, code: SI_KERNEL }));
 }
 
@@ -223,7 +223,7 @@ class Slave extends TerminalEnd {
     return this.#wasOpened && !this.isOpen;
   }
 
-  override reopen(process: Process, flags: number): this {
+  override reopen(process: LinuxProcess, flags: number): this {
     if (this.terminal.isLocked) fail('EIO');
     if (!(flags & O_NOCTTY)) this.terminal.takeControl(process);
     this.#wasOpened = true;

@@ -1,7 +1,7 @@
 /** The timer behind setitimer(2), timer_create(2) and timerfd_create(2). On a CPU-time clock it never expires. */
 import { defined } from '../../../base/assert.ts';
 import type { Call, Result } from '../kernel/call.ts';
-import type { Clock, Timer } from '../kernel/clock.ts';
+import type { Clock, KernelTimer } from '../kernel/clock.ts';
 import type { Kernel } from '../kernel/kernel.ts';
 import { struct, timespec } from '../kernel/struct.ts';
 import type { WaitQueue } from '../kernel/wait.ts';
@@ -16,7 +16,7 @@ export class IntervalTimer {
   readonly #jumps: WaitQueue;
   readonly #kind: ClockKind;
   readonly #onExpiry: (count: number) => void;
-  #timer: Timer | undefined;
+  #timer: KernelTimer | undefined;
   /** The offset of the wall clock when `#timer` was set. */
   #offsetNs = 0n;
 

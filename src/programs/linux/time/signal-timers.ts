@@ -2,8 +2,8 @@
 import { defined } from '../../../base/assert.ts';
 import type { Call, CallTable, Result } from '../kernel/call.ts';
 import { fail } from '../kernel/errno.ts';
-import type { Process, Subsystem, Thread } from '../kernel/kernel.ts';
-import { encode, i32, struct, timeval, u64, type ValueOf } from '../kernel/struct.ts';
+import type { LinuxProcess, Subsystem, Thread } from '../kernel/kernel.ts';
+import { type CValue, encode, i32, struct, timeval, u64 } from '../kernel/struct.ts';
 import { isSignal, SI_KERNEL, SI_TIMER, SIGALRM, siginfo } from '../signals/signal.ts';
 import { signalsOf } from '../signals/signals.ts';
 import { IntervalTimer } from './interval-timer.ts';
@@ -36,10 +36,15 @@ class PosixTimer {
   /** Expirations while the latest signal was pending. */
   #overrun = 0;
   #previousOverrun = 0;
-  readonly #process: Process;
+  readonly #process: LinuxProcess;
   readonly #info = Buffer.alloc(siginfo.size);
 
-  constructor(process: Process, id: number, kind: ClockKind, { value, signal, notify, tid }: ValueOf<typeof sigevent>) {
+  constructor(
+    process: LinuxProcess,
+    id: number,
+    kind: ClockKind,
+    { value, signal, notify, tid }: CValue<typeof sigevent>,
+  ) {
     const thread =
       notify === SIGEV_THREAD_ID
         ? ([...process.threads].find((each) => each.tid === tid) ?? fail('EINVAL'))
@@ -73,13 +78,13 @@ interface ProcessTimers {
 }
 
 export class SignalTimers implements Subsystem {
-  readonly #processes = new WeakMap<Process, ProcessTimers>();
+  readonly #processes = new WeakMap<LinuxProcess, ProcessTimers>();
 
-  of(process: Process): ProcessTimers {
+  of(process: LinuxProcess): ProcessTimers {
     return defined(this.#processes.get(process), 'the timer list of a process');
   }
 
-  onProcessStart(process: Process): void {
+  onProcessStart(process: LinuxProcess): void {
     const sendAlarm = () => signalsOf(process).send(encode(siginfo, { signal: SIGALRM, code: SI_KERNEL }));
     const itimers = itimerClocks.map((kind) => new IntervalTimer(process.kernel, kind, sendAlarm));
     this.#processes.set(process, { itimers, posix: new Map(), nextId: 0 });
@@ -89,12 +94,12 @@ export class SignalTimers implements Subsystem {
     this.#deletePosixTimers(thread.process);
   }
 
-  onProcessExit(process: Process): void {
+  onProcessExit(process: LinuxProcess): void {
     this.#deletePosixTimers(process);
     for (const timer of this.of(process).itimers) timer.disarm();
   }
 
-  #deletePosixTimers(process: Process): void {
+  #deletePosixTimers(process: LinuxProcess): void {
     for (const timer of this.of(process).posix.values()) timer.delete();
     this.of(process).posix.clear();
   }

@@ -2,10 +2,10 @@
 import type { Call } from '../kernel/call.ts';
 import type { Clock } from '../kernel/clock.ts';
 import { fail } from '../kernel/errno.ts';
-import { array, i64, struct, timespec, timeval, type ValueOf } from '../kernel/struct.ts';
+import { array, type CValue, i64, struct, timespec, timeval } from '../kernel/struct.ts';
 
-type Timespec = ValueOf<typeof timespec>;
-type Timeval = ValueOf<typeof timeval>;
+type Timespec = CValue<typeof timespec>;
+type Timeval = CValue<typeof timeval>;
 export type ClockKind = 'wall' | 'monotonic' | 'cpu';
 
 export const TIMER_ABSTIME = 1;

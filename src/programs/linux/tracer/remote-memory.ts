@@ -1,7 +1,7 @@
 /** The memory of a real thread, through process_vm_readv(2). Unlike /proc/PID/mem, it respects page protections. */
 import { fail } from '../kernel/errno.ts';
 import { MAX_RW_COUNT, Memory } from '../kernel/memory.ts';
-import type { Codec } from '../kernel/struct.ts';
+import type { CType } from '../kernel/struct.ts';
 import { addressOf, libc } from './libc.ts';
 
 const chunkBytes = 2 ** 18;
@@ -45,13 +45,13 @@ export class RemoteMemory extends Memory {
   }
 
   /** Most system calls move a small structure. `get` and `set` allocate no buffer for it. */
-  override get<Value>(address: number, type: Codec<Value, never>): Value {
+  override get<Value>(address: number, type: CType<Value, never>): Value {
     if (type.size > chunkBytes) return super.get(address, type);
     if (!this.#copy(libc().process_vm_readv, address, type.size)) fail('EFAULT');
     return type.decode(transfer, layout.data);
   }
 
-  override set<Input>(address: number, type: Codec<unknown, Input>, value: NoInfer<Input>): void {
+  override set<Input>(address: number, type: CType<unknown, Input>, value: NoInfer<Input>): void {
     if (type.size > chunkBytes) {
       super.set(address, type, value);
       return;

@@ -3,7 +3,7 @@ import { appendFileSync } from 'node:fs';
 import { defined } from '../../../base/assert.ts';
 import type { Call, Result } from '../kernel/call.ts';
 import { errorName } from '../kernel/errno.ts';
-import type { Kernel, Process, Thread } from '../kernel/kernel.ts';
+import type { Kernel, LinuxProcess, Thread } from '../kernel/kernel.ts';
 import type { Argument, Memory } from '../kernel/memory.ts';
 import { i32 } from '../kernel/struct.ts';
 import { processor } from '../processor/index.ts';
@@ -18,7 +18,7 @@ const logFile = process.env.TUTTI_STRACE;
 export class TracedCall implements Call {
   readonly name: string;
   readonly kernel: Kernel;
-  readonly process: Process;
+  readonly process: LinuxProcess;
   readonly thread: Thread;
   readonly memory: Memory;
   /** By index of the argument. Only for the log. */

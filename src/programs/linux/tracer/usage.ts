@@ -2,12 +2,12 @@
  * Measures the real CPU time of a program, for reports. getrusage(2) does not count the program's processes,
  * because no real parent waits for them.
  */
-import type { Process, Subsystem, Thread } from '../kernel/kernel.ts';
+import type { LinuxProcess, Subsystem, Thread } from '../kernel/kernel.ts';
 import { timespec } from '../kernel/struct.ts';
 import { libc } from './libc.ts';
 
 export class UsageMeter implements Subsystem {
-  readonly #realPids = new Map<Process, number>();
+  readonly #realPids = new Map<LinuxProcess, number>();
   #endedMs = 0;
 
   get cpuMs(): number {

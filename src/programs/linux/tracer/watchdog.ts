@@ -8,7 +8,7 @@ import { createCpuClock } from '../../../base/platform/cpu-time.ts';
 import { handlerLimitMs } from '../../../simulator/sandbox/time-limit.ts';
 import { exceedsMemory } from '../../machine/memory-limit.ts';
 import { ProgramViolation } from '../kernel/errno.ts';
-import type { Kernel, Process } from '../kernel/kernel.ts';
+import type { Kernel, LinuxProcess } from '../kernel/kernel.ts';
 import { array, chars, encode, i32, i64, struct, timespec } from '../kernel/struct.ts';
 import { SIGSTOP } from './ptrace.ts';
 import type { Tracee } from './tracee.ts';
@@ -42,9 +42,9 @@ export function maxMemoryMbOf({ processSpec }: Kernel): number {
   return processSpec.memoryMb ?? defaultMemoryMb;
 }
 
-export class Watchdog {
+export class TracerWatchdog {
   readonly #maxMemoryMb: number;
-  readonly #processes: ReadonlyMap<number, Process>;
+  readonly #processes: ReadonlyMap<number, LinuxProcess>;
   readonly #openedFiles = new WeakSet<object>();
   /** CPU time since all threads were last waiting, or since the program loaded another file. */
   #busyMs = 0;

@@ -1,19 +1,19 @@
 /**
  * The system calls for files, named after their manual pages. Paths are absolute. A call that needs the disk returns
- * `Pending`, takes effect when the disk completes it, and is answered by an event. Modes and owners are stored,
+ * `PendingCall`, takes effect when the disk completes it, and is answered by an event. Modes and owners are stored,
  * and not enforced. A new file belongs to `owner`, by default the owner of the disk image.
  */
-import type { Failure } from '../failure.ts';
+import type { FailedCall } from '../failure.ts';
 
-export interface Pending {
+export interface PendingCall {
   readonly pending: number;
 }
 
-export function isPending(result: unknown): result is Pending {
+export function isPending(result: unknown): result is PendingCall {
   return typeof result === 'object' && result !== null && 'pending' in result;
 }
 
-export type Answer<Value> = Value | Failure | Pending;
+export type Answer<Value> = Value | FailedCall | PendingCall;
 
 export type FileEvent =
   | { readonly type: 'file-answer'; readonly pending: number; readonly result: unknown }
@@ -85,14 +85,14 @@ export interface FileCalls {
   ftruncate(file: number, size: number): Answer<0>;
   /** With `isDataOnly`, fdatasync(2). */
   fsync(file: number, isDataOnly?: boolean): Answer<0>;
-  stat(target: FileTarget): FileStatus | Failure;
-  statfs(path: string): { readonly totalBytes: number; readonly freeBytes: number } | Failure;
+  stat(target: FileTarget): FileStatus | FailedCall;
+  statfs(path: string): { readonly totalBytes: number; readonly freeBytes: number } | FailedCall;
   /** chmod(2), chown(2) and utimes(2). */
-  setAttributes(target: FileTarget, attributes: Partial<Attributes>): 0 | Failure;
+  setAttributes(target: FileTarget, attributes: Partial<Attributes>): 0 | FailedCall;
   /** Sorted by name. */
-  readdir(path: string): readonly DirectoryEntry[] | Failure;
-  readlink(path: string): string | Failure;
-  realpath(path: string): string | Failure;
+  readdir(path: string): readonly DirectoryEntry[] | FailedCall;
+  readlink(path: string): string | FailedCall;
+  realpath(path: string): string | FailedCall;
   mkdir(path: string, mode: number, owner?: Owner): Answer<0>;
   rmdir(path: string): Answer<0>;
   link(existing: string, path: string): Answer<0>;
@@ -100,7 +100,7 @@ export interface FileCalls {
   unlink(path: string): Answer<0>;
   rename(from: string, to: string): Answer<0>;
   /** inotify(7). */
-  watch(path: string): number | Failure;
+  watch(path: string): number | FailedCall;
   unwatch(watch: number): void;
   /**
    * The paths at which the files may differ from those that the machine started with, skipping the first `knownCount`.

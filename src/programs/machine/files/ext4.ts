@@ -7,7 +7,7 @@ import { defined } from '../../../base/assert.ts';
 import { getOrCreate } from '../../../base/maps.ts';
 import { blockBytes } from '../../../simulator/disk/blocks.ts';
 import type { PowerLoss } from '../../../simulator/disk/context.ts';
-import type { FileContent, Snapshot } from '../../../simulator/disk/file-content.ts';
+import type { FileContent, SyncSnapshot } from '../../../simulator/disk/file-content.ts';
 import { keptPrefix } from '../../../simulator/disk/journal.ts';
 import type { Constraints } from '../../../simulator/disk/surviving-sectors.ts';
 import type { Device } from '../../../simulator/disk/volume.ts';
@@ -45,11 +45,16 @@ class InodeState {
   unflushedWrite: OperationId | undefined;
   flushesAtClose = false;
   truncationNth = 0;
-  readonly committed = { nth: 0, truncationNth: 0, flush: undefined as Snapshot | undefined, appends: [] as Append[] };
+  readonly committed = {
+    nth: 0,
+    truncationNth: 0,
+    flush: undefined as SyncSnapshot | undefined,
+    appends: [] as Append[],
+  };
 }
 
 /** The outcome of a power loss for the journal. */
-export interface Recovery {
+export interface JournalRecovery {
   /** Keeps the names and truncations up to the end of the journal. */
   readonly loss: PowerLoss;
   /** Replays the journal for one file, and decides its size. */
@@ -124,7 +129,7 @@ export class Ext4Journal {
    * Call this when a sync begins. Call the returned function once the snapshot is durable.
    * The sync commits the whole transaction, but only if the inode has a change in it.
    */
-  beginSync(content: FileContent, snapshot: Snapshot, isDataOnly: boolean): () => void {
+  beginSync(content: FileContent, snapshot: SyncSnapshot, isDataOnly: boolean): () => void {
     const state = this.#states.get(content);
     if (state === undefined) return () => undefined;
     const hasChanged = (isDataOnly ? state.dataSyncSequence : state.syncSequence) > this.#committedSequence;
@@ -149,7 +154,7 @@ export class Ext4Journal {
   }
 
   /** Chooses where the journal ends: the running transaction survives up to some point, in order. */
-  losePower(loss: PowerLoss): Recovery {
+  losePower(loss: PowerLoss): JournalRecovery {
     const choices = this.#running.filter(({ decision }) => decision !== undefined);
     const decisions = choices.map(({ decision }) => defined(decision, 'the decision of a choice'));
     const kept = keptPrefix(decisions, loss);
@@ -218,7 +223,7 @@ function hasBlockAt(content: FileContent, offset: number): boolean {
 }
 
 /** Delayed allocation: a write gets its blocks only when its data goes to the disk. */
-function needsBlocks(content: FileContent, { truncationNth }: InodeState, { sectors }: Snapshot): boolean {
+function needsBlocks(content: FileContent, { truncationNth }: InodeState, { sectors }: SyncSnapshot): boolean {
   const wasTruncated = !content.isDurable(truncationNth);
   return sectors.some(({ sector, bytes }) => wasTruncated || !hasBlockAt(content, sector * bytes.length));
 }

@@ -5,7 +5,7 @@
 import { posix } from 'node:path';
 import { defined } from '../../../base/assert.ts';
 import type { SimDisk } from '../../../simulator/disk/disk.ts';
-import { type Failure, isFailure } from '../failure.ts';
+import { type FailedCall, isFailure } from '../failure.ts';
 import {
   type Answer,
   type Attributes,
@@ -24,7 +24,7 @@ import { mountOf } from './mount.ts';
 import { type MachineImage, MountTable } from './mount-table.ts';
 import { DirectoryCalls } from './names.ts';
 import { OpenFile } from './open-file.ts';
-import { DiskDispatcher, DiskWork, type Plan, replanAtCompletion } from './requests.ts';
+import { type CallPlan, DiskDispatcher, DiskWork, replanAtCompletion } from './requests.ts';
 import { find, locate } from './resolve-path.ts';
 import { saveTree } from './saved-tree.ts';
 import { sharedMemoryDirectory } from './source-tree.ts';
@@ -179,18 +179,18 @@ export class FileSystem {
   }
 
   /** For calls that take a path. The path is resolved again when the disk completes the call. */
-  #byName<Value>(plan: () => Plan<Value>): Answer<Value> {
+  #byName<Value>(plan: () => CallPlan<Value>): Answer<Value> {
     return this.#changes.notifyAfter(() => this.#dispatcher.answer(replanAtCompletion(plan)));
   }
 
-  #withFile<Value>(file: number, plan: (open: OpenFile) => Plan<Value>): Answer<Value> {
+  #withFile<Value>(file: number, plan: (open: OpenFile) => CallPlan<Value>): Answer<Value> {
     const open = this.#files.get(file);
     return open === undefined
       ? { errno: 'EBADF' }
       : this.#changes.notifyAfter(() => this.#dispatcher.answer(plan(open)));
   }
 
-  #withNode<Value>(target: FileTarget, use: (node: Inode) => Value): Value | Failure {
+  #withNode<Value>(target: FileTarget, use: (node: Inode) => Value): Value | FailedCall {
     const node =
       typeof target === 'number'
         ? (this.#files.get(target)?.node ?? { errno: 'EBADF' })
@@ -220,7 +220,7 @@ export class FileSystem {
     return entries;
   }
 
-  #open(path: string, flags: number, mode: number, owner?: Owner): Plan<number> {
+  #open(path: string, flags: number, mode: number, owner?: Owner): CallPlan<number> {
     if (!(flags & O_WRONLY)) this.#noteLookup(path);
     if (!(flags & O_CREAT)) {
       return this.#withNode({ path, follows: !(flags & O_NOFOLLOW) }, (node) => this.#openExisting(node, flags));
@@ -238,7 +238,7 @@ export class FileSystem {
     );
   }
 
-  #openExisting(node: Inode, flags: number): Plan<number> {
+  #openExisting(node: Inode, flags: number): CallPlan<number> {
     if (flags & O_DIRECTORY && node.kind !== 'directory') return { errno: 'ENOTDIR' };
     if (node.kind === 'symlink') return { errno: 'ELOOP' };
     if (node.kind === 'socket') return { errno: 'ENXIO' };
@@ -294,7 +294,7 @@ export class FileSystem {
     overlay.mappings.allowMappedWrites(file.original);
   }
 
-  #claim(node: Inode, use: 'fifo' | 'mapping' | 'writable mapping'): 0 | Failure {
+  #claim(node: Inode, use: 'fifo' | 'mapping' | 'writable mapping'): 0 | FailedCall {
     const other = this.#mounts.otherHolderOf(node);
     if (other !== undefined && use === 'fifo') {
       this.#rejectSharing(node, `opens the FIFO ${node.path}, as ${other} does`, 'a FIFO', 'use TCP');
@@ -310,7 +310,7 @@ export class FileSystem {
     return 0;
   }
 
-  #findSocket(node: Inode): number | Failure {
+  #findSocket(node: Inode): number | FailedCall {
     const other = node.kind === 'socket' ? this.#mounts.otherHolderOf(node) : undefined;
     if (other === undefined) return node.metadata.ino;
     this.#rejectSharing(node, `connects to ${node.path}, which ${other} has bound`, 'a Unix socket', 'use TCP');
@@ -330,12 +330,12 @@ export class FileSystem {
   }
 
   /** A file with several links has no single path, so the result comes from the name that was found. */
-  #realpath(path: string): string | Failure {
+  #realpath(path: string): string | FailedCall {
     const location = locate(this.#mounts, path, true);
     return isFailure(location) ? location : posix.join(location.directory.path, location.name);
   }
 
-  #setAttributes(node: Inode, attributes: Partial<Attributes>): 0 | Failure {
+  #setAttributes(node: Inode, attributes: Partial<Attributes>): 0 | FailedCall {
     if (node.isReadOnly) return { errno: 'EROFS' };
     Object.assign(node.metadata, attributes);
     const overlay = this.#mounts.overlayOf(node);

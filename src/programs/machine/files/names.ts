@@ -2,13 +2,13 @@
 
 import { itemAt } from '../../../base/lists.ts';
 import type { OperationId } from '../../../simulator/random/index.ts';
-import { type Failure, isFailure } from '../failure.ts';
+import { type FailedCall, isFailure } from '../failure.ts';
 import { type FileKind, type Owner, S_ISGID } from './calls.ts';
 import type { ChangeNotifier } from './changes.ts';
 import type { EntryEdit, Inode } from './inode.ts';
 import { mountOf } from './mount.ts';
 import type { MountTable } from './mount-table.ts';
-import { DiskWork, type Plan } from './requests.ts';
+import { type CallPlan, DiskWork } from './requests.ts';
 import { find, type Location, locate } from './resolve-path.ts';
 import { childPath } from './source-tree.ts';
 
@@ -41,21 +41,21 @@ export class DirectoryCalls {
     });
   }
 
-  mkdir(path: string, mode: number, owner?: Owner): Plan<0> {
+  mkdir(path: string, mode: number, owner?: Owner): CallPlan<0> {
     const location = this.#freeName(path.replace(/(?<=[^/])\/+$/, ''));
     return isFailure(location)
       ? location
       : this.create(location, () => this.allocate(location, 'directory', mode, owner), succeed);
   }
 
-  mkfifo(path: string, mode: number, owner?: Owner): Plan<0> {
+  mkfifo(path: string, mode: number, owner?: Owner): CallPlan<0> {
     const location = this.#freeName(path);
     return isFailure(location)
       ? location
       : this.create(location, () => this.allocate(location, 'fifo', mode, owner), succeed);
   }
 
-  symlink(target: string, path: string, owner?: Owner): Plan<0> {
+  symlink(target: string, path: string, owner?: Owner): CallPlan<0> {
     if (target === '') return { errno: 'ENOENT' };
     const location = this.#freeName(path);
     if (isFailure(location)) return location;
@@ -69,7 +69,7 @@ export class DirectoryCalls {
   }
 
   /** bind(2) of a Unix socket. It does not wait for the disk. Returns the inode number. */
-  bind(path: string, mode: number, owner?: Owner): number | Failure {
+  bind(path: string, mode: number, owner?: Owner): number | FailedCall {
     const location = this.#freeName(path);
     if (isFailure(location)) return location.errno === 'EEXIST' ? { errno: 'EADDRINUSE' } : location;
     const node = this.allocate(location, 'socket', mode, owner);
@@ -79,7 +79,7 @@ export class DirectoryCalls {
     return node.metadata.ino;
   }
 
-  link(existing: string, path: string): Plan<0> {
+  link(existing: string, path: string): CallPlan<0> {
     const node = find(this.#mounts, existing, false);
     if (isFailure(node)) return node;
     const location = this.#freeName(path);
@@ -88,7 +88,7 @@ export class DirectoryCalls {
     return node.kind === 'directory' ? { errno: 'EPERM' } : this.create(location, () => node, succeed);
   }
 
-  unlink(path: string): Plan<0> {
+  unlink(path: string): CallPlan<0> {
     const location = locate(this.#mounts, path, false);
     if (isFailure(location)) return location;
     if (location.node === undefined) return { errno: 'ENOENT' };
@@ -96,7 +96,7 @@ export class DirectoryCalls {
     return location.hasFinalSlash ? { errno: 'ENOTDIR' } : this.#change('remove', [{ ...location, node: undefined }]);
   }
 
-  rmdir(path: string): Plan<0> {
+  rmdir(path: string): CallPlan<0> {
     const location = locate(this.#mounts, path, false);
     if (isFailure(location)) return location;
     if (location.node === undefined) return { errno: 'ENOENT' };
@@ -104,7 +104,7 @@ export class DirectoryCalls {
     return this.#checkEmptyDirectory(location.node) ?? this.#change('remove', [{ ...location, node: undefined }]);
   }
 
-  rename(fromPath: string, toPath: string): Plan<0> {
+  rename(fromPath: string, toPath: string): CallPlan<0> {
     const from = locate(this.#mounts, fromPath, false);
     if (isFailure(from)) return from;
     const to = locate(this.#mounts, toPath, false);
@@ -120,19 +120,19 @@ export class DirectoryCalls {
     return this.#checkReplacement(from, to.node) ?? this.#change('rename', [removal, { ...to, node }]);
   }
 
-  #checkReplacement(from: Location<Inode>, replaced: Inode | undefined): Failure | undefined {
+  #checkReplacement(from: Location<Inode>, replaced: Inode | undefined): FailedCall | undefined {
     if (replaced === undefined) return undefined;
     if (from.directory.isWithin(replaced)) return { errno: 'ENOTEMPTY' };
     if (from.node?.kind === 'directory') return this.#checkEmptyDirectory(replaced);
     return replaced.kind === 'directory' ? { errno: 'EISDIR' } : undefined;
   }
 
-  #checkEmptyDirectory(node: Inode): Failure | undefined {
+  #checkEmptyDirectory(node: Inode): FailedCall | undefined {
     if (node.kind !== 'directory') return { errno: 'ENOTDIR' };
     return this.#mounts.list(node).length > 0 ? { errno: 'ENOTEMPTY' } : undefined;
   }
 
-  #freeName(path: string): Location<Inode> | Failure {
+  #freeName(path: string): Location<Inode> | FailedCall {
     const location = locate(this.#mounts, path, false);
     if (isFailure(location)) return location;
     if (location.node !== undefined) return { errno: 'EEXIST' };
@@ -140,7 +140,7 @@ export class DirectoryCalls {
     return location.directory.isReadOnly ? { errno: 'EROFS' } : location;
   }
 
-  #change(kind: 'remove' | 'rename', edits: readonly EntryEdit[]): Plan<0> {
+  #change(kind: 'remove' | 'rename', edits: readonly EntryEdit[]): CallPlan<0> {
     if (edits.some(({ directory }) => directory.isReadOnly)) return { errno: 'EROFS' };
     if (edits.some(({ directory, name }) => this.#mounts.isMountPoint(directory, name))) return { errno: 'EBUSY' };
     const replaced = edits.map(({ directory, name }) => this.#mounts.child(directory, name));

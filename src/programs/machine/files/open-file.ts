@@ -10,7 +10,7 @@ import type { ChangeNotifier } from './changes.ts';
 import type { Inode } from './inode.ts';
 import type { MountTable } from './mount-table.ts';
 import type { Overlay } from './overlay.ts';
-import { DiskWork, type Plan } from './requests.ts';
+import { type CallPlan, DiskWork } from './requests.ts';
 
 const { O_WRONLY, O_RDWR, O_APPEND, O_DSYNC, O_SYNC } = openFlags;
 
@@ -42,7 +42,7 @@ export class OpenFile {
    * Unchanged files that the machine started with are not on the simulated disk, so their reads take no time and never
    * fail.
    */
-  read(length: number, offset: number | undefined): Plan<Uint8Array> {
+  read(length: number, offset: number | undefined): CallPlan<Uint8Array> {
     const { node } = this;
     if (this.flags & O_WRONLY) return { errno: 'EBADF' };
     if (node.kind === 'directory') return { errno: 'EISDIR' };
@@ -57,7 +57,7 @@ export class OpenFile {
     return needsDisk ? new DiskWork('read', [node.path], transfer) : transfer();
   }
 
-  write(bytes: Uint8Array, offset: number | undefined): Plan<number> {
+  write(bytes: Uint8Array, offset: number | undefined): CallPlan<number> {
     if (!(this.flags & (O_WRONLY | O_RDWR))) return { errno: 'EBADF' };
     const { kind, path } = this.node;
     if (kind !== 'file' || bytes.length === 0) return bytes.length;
@@ -78,7 +78,7 @@ export class OpenFile {
     return work;
   }
 
-  ftruncate(size: number): Plan<0> {
+  ftruncate(size: number): CallPlan<0> {
     if (this.node.kind !== 'file' || !(this.flags & (O_WRONLY | O_RDWR)) || size < 0) return { errno: 'EINVAL' };
     return size > maxFileBytes ? { errno: 'EFBIG' } : this.truncate<0>(size, () => 0);
   }
@@ -98,7 +98,7 @@ export class OpenFile {
   }
 
   /** The new size is as durable as that of a truncation. */
-  fallocate(end: number, keepsSize: boolean): Plan<0> {
+  fallocate(end: number, keepsSize: boolean): CallPlan<0> {
     if (!(this.flags & (O_WRONLY | O_RDWR))) return { errno: 'EBADF' };
     if (this.node.kind !== 'file') return { errno: 'ENODEV' };
     if (end > maxFileBytes) return { errno: 'EFBIG' };
@@ -113,7 +113,7 @@ export class OpenFile {
   }
 
   /** Covers the changes that are complete at the call. */
-  fsync(isDataOnly: boolean): Plan<0> {
+  fsync(isDataOnly: boolean): CallPlan<0> {
     const { node } = this;
     if (node.kind === 'device') return { errno: 'EINVAL' };
     if (node.isOnTmpfs) return 0;

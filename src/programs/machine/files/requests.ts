@@ -1,18 +1,18 @@
 /** Turns the system calls of one process into operations of the simulated disk, and their outcomes into events. */
 
 import type { DiskOperation, DiskResult } from '../../../simulator/disk/operations.ts';
-import type { DiskArgument, OperationKind } from '../../../simulator/engine/trace.ts';
+import type { DiskArgument, DiskOperationKind } from '../../../simulator/engine/trace.ts';
 import type { OperationId } from '../../../simulator/random/index.ts';
-import { type Failure, isFailure } from '../failure.ts';
+import { type FailedCall, isFailure } from '../failure.ts';
 import type { Answer, FileEvent } from './calls.ts';
 import type { MountTable } from './mount-table.ts';
 import { offDiskOperation } from './overlay.ts';
 
 /** The part of a system call that needs the disk. */
 export class DiskWork<Value> {
-  readonly kind: OperationKind;
+  readonly kind: DiskOperationKind;
   readonly paths: readonly string[];
-  readonly effect: (operationId: OperationId) => Value | Failure;
+  readonly effect: (operationId: OperationId) => Value | FailedCall;
   /** More arguments for the trace, and for the digest. */
   tracedArguments: readonly DiskArgument[] = [];
   /** The size after a truncation, only for the trace. */
@@ -20,9 +20,13 @@ export class DiskWork<Value> {
   /** Applies an I/O error. The disk chooses `variant`: with 2, a failed sync also evicts the dirty pages. */
   fail: (variant: 1 | 2) => void = () => undefined;
   /** More work before the call returns. */
-  next: ((value: Value) => Plan<Value>) | undefined;
+  next: ((value: Value) => CallPlan<Value>) | undefined;
 
-  constructor(kind: OperationKind, paths: readonly string[], effect: (operationId: OperationId) => Value | Failure) {
+  constructor(
+    kind: DiskOperationKind,
+    paths: readonly string[],
+    effect: (operationId: OperationId) => Value | FailedCall,
+  ) {
     this.kind = kind;
     this.paths = paths;
     this.effect = effect;
@@ -30,10 +34,10 @@ export class DiskWork<Value> {
 }
 
 /** The outcome of a call's checks: its result, or the work that is left. */
-export type Plan<Value> = Value | Failure | DiskWork<Value>;
+export type CallPlan<Value> = Value | FailedCall | DiskWork<Value>;
 
 /** Directories may change while a call waits for the disk, so its paths are resolved again at completion. */
-export function replanAtCompletion<Value>(plan: () => Plan<Value>): Plan<Value> {
+export function replanAtCompletion<Value>(plan: () => CallPlan<Value>): CallPlan<Value> {
   const first = plan();
   if (!(first instanceof DiskWork)) return first;
   const work = new DiskWork(first.kind, first.paths, (operationId) => {
@@ -47,7 +51,7 @@ export function replanAtCompletion<Value>(plan: () => Plan<Value>): Plan<Value> 
 /** The disk tags each operation with the incarnation of its caller. System calls carry none. */
 const noIncarnation = 0;
 
-const writingKinds: readonly OperationKind[] = ['create', 'write', 'truncate', 'rename', 'remove'];
+const writingKinds: readonly DiskOperationKind[] = ['create', 'write', 'truncate', 'rename', 'remove'];
 
 export class DiskDispatcher {
   readonly #mounts: MountTable;
@@ -64,7 +68,7 @@ export class DiskDispatcher {
   }
 
   /** The result, or a `pending` id if the call must wait for the disk. An event with that id brings the result. */
-  answer<Value>(plan: Plan<Value>): Answer<Value> {
+  answer<Value>(plan: CallPlan<Value>): Answer<Value> {
     if (!(plan instanceof DiskWork)) return plan;
     if (plan.paths.every((path) => this.#mounts.isTmpfsPath(path))) return plan.effect(offDiskOperation);
     this.#beforeDiskCall?.();
@@ -108,7 +112,7 @@ export class DiskDispatcher {
 
   #start<Value>(pending: number, work: DiskWork<Value>): void {
     const names = work.paths.map((path) => this.#mounts.own.nameOf(path));
-    const operation: DiskOperation<Value | Failure> = {
+    const operation: DiskOperation<Value | FailedCall> = {
       kind: work.kind,
       // The operation's id is built from this: `log-#`, or `old>new` for a rename.
       maskedName: names.map(maskedNameOf).join('>'),
@@ -127,7 +131,7 @@ export class DiskDispatcher {
     });
   }
 
-  #resultOf<Value>(value: Value | Failure): DiskResult<Value | Failure> {
+  #resultOf<Value>(value: Value | FailedCall): DiskResult<Value | FailedCall> {
     if (!isFailure(value)) return { error: undefined, value };
     if (value.errno === 'ENOSPC') this.#mounts.device.faultInjector.countRefusedWrite();
     // The disk has no codes for the other errors, so they all count as `missing`, its ENOENT.

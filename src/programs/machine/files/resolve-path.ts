@@ -1,5 +1,5 @@
 /** Path resolution as in path_resolution(7), for any tree of directories. */
-import type { Failure } from '../failure.ts';
+import type { FailedCall } from '../failure.ts';
 import type { FileKind } from './calls.ts';
 
 interface TreeNode<Node> {
@@ -37,7 +37,7 @@ export function locate<Node extends TreeNode<Node>>(
   path: string,
   follows: boolean,
   jail = tree.root,
-): Location<Node> | Failure {
+): Location<Node> | FailedCall {
   if (path === '') return { errno: 'ENOENT' };
   if (isLongerThan(path, maxPathBytes)) return { errno: 'ENAMETOOLONG' };
   const names = namesOf(path);
@@ -62,7 +62,7 @@ export function locate<Node extends TreeNode<Node>>(
 }
 
 /** Like `locate`, for a path that must exist. */
-export function find<Node extends TreeNode<Node>>(tree: Tree<Node>, path: string, follows: boolean): Node | Failure {
+export function find<Node extends TreeNode<Node>>(tree: Tree<Node>, path: string, follows: boolean): Node | FailedCall {
   const location = locate(tree, path, follows || path.endsWith('/'));
   if ('errno' in location) return location;
   const { node, hasFinalSlash } = location;

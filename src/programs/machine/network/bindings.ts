@@ -1,28 +1,28 @@
 /** The addresses that the sockets of one machine are bound to: ports as in ip(7), and paths as in unix(7). */
 import { getOrCreate } from '../../../base/maps.ts';
-import { type Failure, isFailure } from '../failure.ts';
+import { type FailedCall, isFailure } from '../failure.ts';
 import { covers, isLoopback, isWildcard, unmapIpv4 } from './addresses.ts';
 import type { InetAddress, SocketAddress } from './calls.ts';
 import { PortIndex } from './port-index.ts';
-import type { Socket } from './socket.ts';
+import type { MachineSocket } from './socket.ts';
 import { ephemeralPorts } from './tcp-defaults.ts';
 
 /** Both return an inode number. */
 export interface SocketFiles {
-  create(path: string): number | Failure;
-  find(path: string): number | Failure;
+  create(path: string): number | FailedCall;
+  find(path: string): number | FailedCall;
 }
 
 export class Bindings {
   readonly #ownAddress: string;
   readonly #files: SocketFiles;
-  readonly #ports = new PortIndex<Socket>();
+  readonly #ports = new PortIndex<MachineSocket>();
   /** By destination: the ephemeral ports that connections to it have. */
   readonly #sourcePorts = new Map<string, Set<number>>();
   /** The entry of `#sourcePorts` that has the port of a socket. */
-  readonly #destinations = new Map<Socket, Set<number>>();
+  readonly #destinations = new Map<MachineSocket, Set<number>>();
   /** An inode number, or an abstract name. */
-  readonly #paths = new Map<Socket, number | string>();
+  readonly #paths = new Map<MachineSocket, number | string>();
   /** Counts 1, 2, 3 and so on, to choose ephemeral ports in turn. */
   readonly #nextSerial: () => number;
 
@@ -38,7 +38,7 @@ export class Bindings {
   }
 
   /** Returns the bound address, which has an ephemeral port if `wanted` has port 0. */
-  bind(socket: Socket, wanted: SocketAddress): SocketAddress | Failure {
+  bind(socket: MachineSocket, wanted: SocketAddress): SocketAddress | FailedCall {
     if ('path' in wanted) return this.#bindPath(socket, wanted.path) ?? wanted;
     const address = unmapIpv4(wanted.address);
     if (!isWildcard(address) && !isLoopback(address) && address !== this.#ownAddress) return { errno: 'EADDRNOTAVAIL' };
@@ -49,7 +49,7 @@ export class Bindings {
   }
 
   /** Does not unlink the file of a Unix socket. */
-  release(socket: Socket): void {
+  release(socket: MachineSocket): void {
     this.#paths.delete(socket);
     if (socket.local === undefined || 'path' in socket.local) return;
     this.#ports.delete(socket.local.port, socket);
@@ -58,7 +58,7 @@ export class Bindings {
   }
 
   /** As if every socket had `SO_REUSEADDR`: an address is in use only if a socket listens on it. */
-  isTaken({ options }: Socket, { address, port }: InetAddress): boolean {
+  isTaken({ options }: MachineSocket, { address, port }: InetAddress): boolean {
     return this.#listenersOn(port).some(
       ([other, bound]) =>
         !(options.reusePort && other.options.reusePort) &&
@@ -67,7 +67,7 @@ export class Bindings {
   }
 
   /** An ephemeral port that no other connection to the destination has. Undefined if none is left. */
-  takeSourcePort(socket: Socket, to: InetAddress): number | undefined {
+  takeSourcePort(socket: MachineSocket, to: InetAddress): number | undefined {
     const taken = getOrCreate(this.#sourcePorts, `${to.address} ${to.port}`, () => new Set<number>());
     if (taken.size === ephemeralPorts.count) return undefined;
     const port = this.#freePort((each) => taken.has(each) || this.#ports.at(each).length > 0);
@@ -75,13 +75,13 @@ export class Bindings {
     return port;
   }
 
-  listenerAt({ address, port }: InetAddress): Socket | undefined {
+  listenerAt({ address, port }: InetAddress): MachineSocket | undefined {
     return this.#listenersOn(port).find(([{ options }, bound]) =>
       covers(bound.address, address, options.ipv6Only),
     )?.[0];
   }
 
-  listenerAtPath(path: string): Socket | Failure {
+  listenerAtPath(path: string): MachineSocket | FailedCall {
     const key = isAbstract(path) ? path : this.#files.find(path);
     if (isFailure(key)) return key;
     return (
@@ -97,7 +97,7 @@ export class Bindings {
     return undefined;
   }
 
-  #listenersOn(port: number): readonly (readonly [Socket, InetAddress])[] {
+  #listenersOn(port: number): readonly (readonly [MachineSocket, InetAddress])[] {
     return this.#ports
       .at(port)
       .flatMap((socket) =>
@@ -105,7 +105,7 @@ export class Bindings {
       );
   }
 
-  #bindPath(socket: Socket, path: string): Failure | undefined {
+  #bindPath(socket: MachineSocket, path: string): FailedCall | undefined {
     const key = isAbstract(path) ? path : this.#files.create(path);
     if (isFailure(key)) return key.errno === 'EEXIST' ? { errno: 'EADDRINUSE' } : key;
     if ([...this.#paths.values()].includes(key)) return { errno: 'EADDRINUSE' };

@@ -1,5 +1,5 @@
 /** The system calls for sockets, as in socket(7), tcp(7), udp(7) and unix(7). Every socket is non-blocking. */
-import type { Failure } from '../failure.ts';
+import type { FailedCall } from '../failure.ts';
 
 /** Unique until the machine reboots. */
 export type SocketId = number;
@@ -69,34 +69,34 @@ export interface SocketPreview {
 export interface SocketCalls {
   socket(family: Family): SocketId;
   setOptions(socket: SocketId, options: SocketOptions): void;
-  bind(socket: SocketId, address: SocketAddress): Failure | undefined;
-  listen(socket: SocketId): Failure | undefined;
-  accept(socket: SocketId): SocketId | Failure;
+  bind(socket: SocketId, address: SocketAddress): FailedCall | undefined;
+  listen(socket: SocketId): FailedCall | undefined;
+  accept(socket: SocketId): SocketId | FailedCall;
   /** Starts to connect. The socket becomes writable when the attempt has ended, and `takeError` has the result. */
-  connect(socket: SocketId, address: SocketAddress): Failure | undefined;
+  connect(socket: SocketId, address: SocketAddress): FailedCall | undefined;
   /** `SO_ERROR` */
-  takeError(socket: SocketId): Failure | undefined;
+  takeError(socket: SocketId): FailedCall | undefined;
   /** An empty result is the end of the stream. */
-  read(socket: SocketId, maxBytes: number): Uint8Array | Failure;
+  read(socket: SocketId, maxBytes: number): Uint8Array | FailedCall;
   /** `MSG_PEEK` */
-  peek(socket: SocketId, maxBytes: number): Uint8Array | Failure;
-  status(socket: SocketId): SocketStatus | Failure;
+  peek(socket: SocketId, maxBytes: number): Uint8Array | FailedCall;
+  status(socket: SocketId): SocketStatus | FailedCall;
   /** Has no effect. Undefined for any socket but a connection to another machine. */
   preview(socket: SocketId, maxBytes: number): SocketPreview | undefined;
   /** Grows when a reset or a timeout ends a connection to another machine, which happens only between steps. */
   closedCount(): number;
   /** The number of bytes that fit into the send buffer, or `EAGAIN`. */
-  write(socket: SocketId, bytes: Uint8Array): number | Failure;
+  write(socket: SocketId, bytes: Uint8Array): number | FailedCall;
   /** `SHUT_WR`, or `SHUT_RDWR` with `endsReading`. */
-  shutdown(socket: SocketId, options?: { readonly endsReading: boolean }): Failure | undefined;
+  shutdown(socket: SocketId, options?: { readonly endsReading: boolean }): FailedCall | undefined;
   close(socket: SocketId): void;
-  localAddress(socket: SocketId): SocketAddress | Failure;
+  localAddress(socket: SocketId): SocketAddress | FailedCall;
   /** getpeername(2) fails for a closed connection. accept(2) still returns its address (`evenIfClosed`). */
-  peerAddress(socket: SocketId, options?: { readonly evenIfClosed: boolean }): SocketAddress | Failure;
+  peerAddress(socket: SocketId, options?: { readonly evenIfClosed: boolean }): SocketAddress | FailedCall;
   /** The IPv4 addresses of a host name, at least one. Fails with `EAI_NONAME`. */
-  resolve(name: string): readonly string[] | Failure;
+  resolve(name: string): readonly string[] | FailedCall;
   /** The host name of an address. */
-  reverse(address: string): string | Failure;
+  reverse(address: string): string | FailedCall;
 }
 
 export interface UdpOptions {
@@ -125,14 +125,14 @@ export interface UdpStatus {
 export interface UdpCalls {
   socket(family: InetFamily): SocketId;
   setOptions(socket: SocketId, options: UdpOptions): void;
-  bind(socket: SocketId, address: InetAddress): Failure | undefined;
+  bind(socket: SocketId, address: InetAddress): FailedCall | undefined;
   /** Without an address, the socket is disconnected. */
-  connect(socket: SocketId, address: InetAddress | undefined): Failure | undefined;
+  connect(socket: SocketId, address: InetAddress | undefined): FailedCall | undefined;
   /** Within a machine, a datagram or its error arrives at once and without an event. The result is its receiver. */
-  send(socket: SocketId, bytes: Uint8Array, to: InetAddress | undefined): SocketId | Failure | undefined;
-  receive(socket: SocketId, isPeek: boolean): Datagram | Failure;
+  send(socket: SocketId, bytes: Uint8Array, to: InetAddress | undefined): SocketId | FailedCall | undefined;
+  receive(socket: SocketId, isPeek: boolean): Datagram | FailedCall;
   /** `SO_ERROR` */
-  takeError(socket: SocketId): Failure | undefined;
+  takeError(socket: SocketId): FailedCall | undefined;
   status(socket: SocketId): UdpStatus;
   close(socket: SocketId): void;
 }

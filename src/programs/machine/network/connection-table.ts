@@ -5,12 +5,12 @@ import type { MachineHost } from '../../../simulator/index.ts';
 import type { OpenConnection } from '../diagnostics.ts';
 import type { Hosts } from './hosts.ts';
 import { InterfaceCounters } from './interface-counters.ts';
-import { type Packet, resetFor, type Syn, type TcpPacket } from './packets.ts';
+import { type MachinePacket, resetFor, type Syn, type TcpSegment } from './packets.ts';
 import { type Medium, TcpConnection, type TcpEnvironment } from './tcp.ts';
 
 /** The simulator's network, timers and randomness for one machine. */
 export interface NetworkHost
-  extends Pick<MachineHost<Packet>, 'id' | 'send' | 'setTimer' | 'clearTimer' | 'monotonicUs' | 'traceSocket'> {
+  extends Pick<MachineHost<MachinePacket>, 'id' | 'send' | 'setTimer' | 'clearTimer' | 'monotonicUs' | 'traceSocket'> {
   /**
    * A decision that depends on the seed, `name` and the call count. `draw` maps a random uint32 to the result.
    * Shrinking sets the result to 0.
@@ -28,7 +28,7 @@ export class ConnectionTable {
   readonly #host: NetworkHost;
   readonly #hosts: Hosts;
   readonly #remote = new Map<string, OpenConnection & { readonly connection: TcpConnection }>();
-  readonly #localSegments: (readonly [receiver: TcpConnection, TcpPacket])[] = [];
+  readonly #localSegments: (readonly [receiver: TcpConnection, TcpSegment])[] = [];
   readonly #unflushed = new Set<TcpConnection>();
   #link: LinkState = 'up';
 
@@ -93,13 +93,13 @@ export class ConnectionTable {
     return [client, server];
   }
 
-  send(peer: NodeId, packet: Packet): void {
+  send(peer: NodeId, packet: MachinePacket): void {
     this.counters.sent.add(packet);
     this.#host.send(peer, packet);
   }
 
   /** Returns whether the packet belongs to a connection. */
-  deliver(packet: TcpPacket): boolean {
+  deliver(packet: TcpSegment): boolean {
     const connection = this.#remote.get(packet.connection)?.connection;
     if (connection === undefined) return false;
     connection.receive(packet);
@@ -137,7 +137,7 @@ export class ConnectionTable {
   }
 
   #addRemote(id: string, peer: NodeId, isOutgoing: boolean): TcpConnection {
-    const send = (packet: TcpPacket) => {
+    const send = (packet: TcpSegment) => {
       if (this.#link !== 'silent') this.send(peer, packet);
     };
     const { traceSocket } = this.#host;

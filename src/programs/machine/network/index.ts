@@ -7,5 +7,5 @@
 export { addressOf } from './addresses.ts';
 export type { LinkState } from './connection-table.ts';
 export { Hosts } from './hosts.ts';
-export { codec, type Packet } from './packets.ts';
+export { codec, type MachinePacket } from './packets.ts';
 export { NetworkStack } from './stack.ts';

@@ -1,5 +1,5 @@
 /** The traffic of a machine's interfaces since its boot. Each simulated packet counts as one frame. */
-import type { Packet } from './packets.ts';
+import type { MachinePacket } from './packets.ts';
 
 /** Ethernet and IPv4, then TCP with timestamps, or UDP. ICMP's header is as long as that of UDP. */
 const headerBytes = { tcp: 14 + 20 + 32, udp: 14 + 20 + 8 };
@@ -8,7 +8,7 @@ export class FrameCounter {
   bytes = 0;
   packets = 0;
 
-  add(packet: Packet): void {
+  add(packet: MachinePacket): void {
     this.addFrame('connection' in packet ? 'tcp' : 'udp', 'bytes' in packet ? packet.bytes.length : 0);
   }
 

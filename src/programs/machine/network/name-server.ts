@@ -1,5 +1,5 @@
 /** The name server of a machine (RFC 1035). It has A records and a PTR record for each host of the run. */
-import { type Failure, isFailure } from '../failure.ts';
+import { type FailedCall, isFailure } from '../failure.ts';
 import type { SocketCalls } from './calls.ts';
 
 export const dnsPort = 53;
@@ -36,7 +36,7 @@ export function answerQuery(query: Buffer, resolver: Resolver): Buffer | undefin
   return Buffer.concat([header, query.subarray(headerBytes, end), ...answers]);
 }
 
-function lookUp(labels: readonly string[], type: number, resolver: Resolver): readonly Uint8Array[] | Failure {
+function lookUp(labels: readonly string[], type: number, resolver: Resolver): readonly Uint8Array[] | FailedCall {
   if (type === types.PTR) {
     const name = resolver.reverse(labels.slice(0, 4).reverse().join('.'));
     return isFailure(name) ? name : [encodeName(name)];

@@ -33,13 +33,13 @@ const packetFormat = variants({
   /** ICMP's answer to a datagram that no socket takes. Its ports are those that a reply would have. */
   'port-unreachable': udpHeader,
 });
-export type Packet = format.ValueOf<typeof packetFormat>;
+export type MachinePacket = format.ValueOf<typeof packetFormat>;
 
-export type TcpPacket = Extract<Packet, { readonly connection: string }>;
-export type UdpPacket = Exclude<Packet, TcpPacket>;
-export type Syn = Extract<Packet, { readonly kind: 'syn' }>;
+export type TcpSegment = Extract<MachinePacket, { readonly connection: string }>;
+export type UdpPacket = Exclude<MachinePacket, TcpSegment>;
+export type Syn = Extract<MachinePacket, { readonly kind: 'syn' }>;
 
-export const codec: Codec<Packet> = {
+export const codec: Codec<MachinePacket> = {
   ...framed(packetFormat),
   // A replay finds the packet to drop or delay as the nth of its kind on its connection. A byte offset would change
   // with each earlier message.
@@ -47,6 +47,6 @@ export const codec: Codec<Packet> = {
 };
 
 /** The answer to a segment that belongs to no connection (RFC 9293, 3.10.7.1). */
-export function resetFor({ connection, epoch, acknowledged }: TcpPacket): TcpPacket {
+export function resetFor({ connection, epoch, acknowledged }: TcpSegment): TcpSegment {
   return { kind: 'rst', connection, epoch, sequence: acknowledged, acknowledged: 0, windowEnd: 0 };
 }

@@ -4,15 +4,15 @@ import type { Family, SocketAddress, SocketEvent, SocketId, SocketOptions, Socke
 import type { TcpConnection } from './tcp.ts';
 
 /** The connections of a listener that the process has not accepted yet. */
-export class Backlog {
+export class ListenBacklog {
   /** The SYN queue. */
-  readonly handshakes = new Set<Socket>();
-  readonly acceptQueue = new Queue<Socket>();
+  readonly handshakes = new Set<MachineSocket>();
+  readonly acceptQueue = new Queue<MachineSocket>();
   /** All connections that have entered the accept queue. */
   connectionCount = 0;
 }
 
-export class Socket {
+export class MachineSocket {
   readonly id: SocketId;
   readonly family: Family;
   readonly options: SocketOptions = {};
@@ -21,7 +21,7 @@ export class Socket {
   peer: SocketAddress | undefined;
   connection: TcpConnection | undefined;
   /** Only a listener has one. */
-  backlog: Backlog | undefined;
+  backlog: ListenBacklog | undefined;
   /** Whether the process gets an event when the socket is ready. */
   readonly notifyWhen = { readable: true, writable: false };
   /** `status.progress` at the last `emitDueEvents`. It grows with each arrival, so a change is an epoll edge. */

@@ -6,7 +6,7 @@
 import { defined } from '../../../base/assert.ts';
 import type { NodeId } from '../../../contract/index.ts';
 import type { Diagnostics, OpenConnection } from '../diagnostics.ts';
-import { type Failure, isFailure } from '../failure.ts';
+import { type FailedCall, isFailure } from '../failure.ts';
 import { addressOf, isLoopback, isWildcard, loopbackFor, mapIpv4, unmapIpv4 } from './addresses.ts';
 import { Bindings, type SocketFiles } from './bindings.ts';
 import type {
@@ -24,8 +24,8 @@ import type {
 import { ConnectionTable, type LinkState, type NetworkHost } from './connection-table.ts';
 import type { Hosts } from './hosts.ts';
 import type { InterfaceCounters } from './interface-counters.ts';
-import { type Packet, resetFor, type Syn, type TcpPacket } from './packets.ts';
-import { Backlog, Socket } from './socket.ts';
+import { type MachinePacket, resetFor, type Syn, type TcpSegment } from './packets.ts';
+import { ListenBacklog, MachineSocket } from './socket.ts';
 import type { TcpConnection } from './tcp.ts';
 import { ephemeralPorts } from './tcp-defaults.ts';
 import { Udp } from './udp.ts';
@@ -49,7 +49,7 @@ const unbound: Readonly<Record<Family, SocketAddress>> = {
 
 export class NetworkStack {
   readonly calls: SocketCalls = {
-    socket: (family) => this.#open(new Socket(++this.#lastId, family)),
+    socket: (family) => this.#open(new MachineSocket(++this.#lastId, family)),
     setOptions: (id, options) => void this.#use(id, (socket) => this.#setOptions(socket, options)),
     bind: (id, address) => this.#use(id, (socket) => this.#bind(socket, address)),
     listen: (id) => this.#use(id, (socket) => this.#listen(socket)),
@@ -92,7 +92,7 @@ export class NetworkStack {
   readonly #table: ConnectionTable;
   readonly #bindings: Bindings;
   /** The sockets that the process holds. */
-  readonly #sockets = new Map<SocketId, Socket>();
+  readonly #sockets = new Map<SocketId, MachineSocket>();
   #lastId = 0;
   #isLinkWatched = false;
 
@@ -134,13 +134,13 @@ export class NetworkStack {
     return this.#table.established;
   }
 
-  receive(from: NodeId, packet: Packet): void {
+  receive(from: NodeId, packet: MachinePacket): void {
     if (this.#table.link === 'up') this.counters.received.add(packet);
     if ('connection' in packet) this.#receiveSegment(from, packet);
     else this.udp.receive(from, packet);
   }
 
-  #receiveSegment(from: NodeId, packet: TcpPacket): void {
+  #receiveSegment(from: NodeId, packet: TcpSegment): void {
     if (packet.kind === 'syn-ack') this.#options.hosts.recordSuccessfulConnect(this.#options.host.id);
     // A fault can take the machine offline. Then it drops packets (`silent`), or answers them with resets (`down`).
     if (this.#table.link === 'silent' || this.#table.deliver(packet) || packet.kind === 'rst') return;
@@ -181,7 +181,7 @@ export class NetworkStack {
     this.udp.closeAll();
   }
 
-  #use<Result>(id: SocketId, call: (socket: Socket) => Result): Result | Failure {
+  #use<Result>(id: SocketId, call: (socket: MachineSocket) => Result): Result | FailedCall {
     const socket = this.#sockets.get(id);
     if (socket === undefined) return { errno: 'EBADF' };
     const result = call(socket);
@@ -190,33 +190,33 @@ export class NetworkStack {
   }
 
   /** Like `#use`, for a call that the peer can notice. */
-  #send<Result>(id: SocketId, call: (socket: Socket) => Result): Result | Failure {
+  #send<Result>(id: SocketId, call: (socket: MachineSocket) => Result): Result | FailedCall {
     const connection = this.#sockets.get(id)?.connection;
     if (connection?.medium === 'ethernet' && connection.state === 'established') this.#options.beforeSend?.();
     return this.#use(id, call);
   }
 
-  #changed(socket: Socket): void {
+  #changed(socket: MachineSocket): void {
     if (socket.connection === undefined) this.#notify(socket);
     else this.#table.changed(socket.connection);
   }
 
-  #notify(socket: Socket): void {
+  #notify(socket: MachineSocket): void {
     if (this.#sockets.has(socket.id)) socket.emitDueEvents(this.#options.notify);
   }
 
-  #open(socket: Socket): SocketId {
+  #open(socket: MachineSocket): SocketId {
     this.#sockets.set(socket.id, socket);
     this.#notify(socket);
     return socket.id;
   }
 
-  #setOptions(socket: Socket, options: SocketOptions): void {
+  #setOptions(socket: MachineSocket, options: SocketOptions): void {
     Object.assign(socket.options, options);
     socket.connection?.setOptions(options);
   }
 
-  #bind(socket: Socket, address: SocketAddress): Failure | undefined {
+  #bind(socket: MachineSocket, address: SocketAddress): FailedCall | undefined {
     if (socket.local !== undefined) return { errno: 'EINVAL' };
     const bound = this.#bindings.bind(socket, address);
     if (isFailure(bound)) return bound;
@@ -224,19 +224,19 @@ export class NetworkStack {
     return undefined;
   }
 
-  #listen(socket: Socket): Failure | undefined {
+  #listen(socket: MachineSocket): FailedCall | undefined {
     const { local, family, connection } = socket;
     if (socket.isListening) return undefined;
     if (connection !== undefined || (local === undefined && family === 'unix')) return { errno: 'EINVAL' };
     if (local === undefined) return this.#bind(socket, unbound[family]) ?? this.#listen(socket);
     if ('port' in local && this.#bindings.isTaken(socket, local)) return { errno: 'EADDRINUSE' };
-    socket.backlog = new Backlog();
+    socket.backlog = new ListenBacklog();
     const { host, hosts } = this.#options;
     hosts.setOpenPorts(host.id, 'tcp', this.#bindings.openPorts);
     return undefined;
   }
 
-  #accept(listener: Socket): SocketId | Failure {
+  #accept(listener: MachineSocket): SocketId | FailedCall {
     if (listener.backlog === undefined) return { errno: 'EINVAL' };
     if (!listener.options.reportsEdges) listener.notifyWhen.readable = true;
     const socket = listener.backlog.acceptQueue.shift();
@@ -256,8 +256,8 @@ export class NetworkStack {
     return true;
   }
 
-  #addIncoming(listener: Socket, connection: TcpConnection, local: SocketAddress, peer: SocketAddress): void {
-    const socket = new Socket(++this.#lastId, listener.family);
+  #addIncoming(listener: MachineSocket, connection: TcpConnection, local: SocketAddress, peer: SocketAddress): void {
+    const socket = new MachineSocket(++this.#lastId, listener.family);
     socket.local = local;
     socket.peer = peer;
     socket.connection = connection;
@@ -276,7 +276,7 @@ export class NetworkStack {
     };
   }
 
-  #connect(socket: Socket, to: SocketAddress): Failure | undefined {
+  #connect(socket: MachineSocket, to: SocketAddress): FailedCall | undefined {
     if (socket.connection?.state === 'syn-sent') return { errno: 'EALREADY' };
     if (socket.connection !== undefined || socket.isListening) return { errno: 'EISCONN' };
     const connection = 'path' in to ? this.#connectToPath(socket, to.path) : this.#connectToPort(socket, to);
@@ -289,7 +289,7 @@ export class NetworkStack {
     return undefined;
   }
 
-  #connectToPath(socket: Socket, path: string): TcpConnection | Failure {
+  #connectToPath(socket: MachineSocket, path: string): TcpConnection | FailedCall {
     const listener = this.#bindings.listenerAtPath(path);
     if (isFailure(listener)) return listener;
     const [client, server] = this.#table.connectLocally('unix', true);
@@ -303,7 +303,7 @@ export class NetworkStack {
     return client;
   }
 
-  #connectToPort(socket: Socket, to: InetAddress): TcpConnection | Failure {
+  #connectToPort(socket: MachineSocket, to: InetAddress): TcpConnection | FailedCall {
     const { host, hosts, diagnostics } = this.#options;
     const { port } = to;
     const address = isWildcard(to.address) ? loopbackFor(to.address) : unmapIpv4(to.address);
@@ -324,7 +324,7 @@ export class NetworkStack {
     return client;
   }
 
-  #sourceOf(socket: Socket, to: InetAddress): InetAddress | Failure {
+  #sourceOf(socket: MachineSocket, to: InetAddress): InetAddress | FailedCall {
     const { local } = socket;
     const address = isLoopback(to.address) ? loopbackFor(to.address) : this.#address;
     if (local !== undefined && 'port' in local)
@@ -338,7 +338,7 @@ export class NetworkStack {
     return { errno: 'EADDRNOTAVAIL' };
   }
 
-  #read({ connection, notifyWhen }: Socket, maxBytes: number): Uint8Array | Failure {
+  #read({ connection, notifyWhen }: MachineSocket, maxBytes: number): Uint8Array | FailedCall {
     if (connection === undefined) return { errno: 'ENOTCONN' };
     const result = connection.read(maxBytes);
     notifyWhen.readable = isFailure(result) ? result.errno === 'EAGAIN' : result.length > 0 || maxBytes === 0;
@@ -351,7 +351,7 @@ export class NetworkStack {
     return { socket, bytes: connection.previewRead(maxBytes), writableBytes: connection.writableBytes };
   }
 
-  #write({ connection, notifyWhen, family }: Socket, bytes: Uint8Array): number | Failure {
+  #write({ connection, notifyWhen, family }: MachineSocket, bytes: Uint8Array): number | FailedCall {
     if (connection === undefined) return { errno: 'EPIPE' };
     const result = connection.write(bytes);
     notifyWhen.writable ||= isFailure(result) ? result.errno === 'EAGAIN' : result < bytes.length;
@@ -361,7 +361,7 @@ export class NetworkStack {
     return connection.state === 'closed' ? { errno: 'EPIPE' } : result;
   }
 
-  #close(socket: Socket): void {
+  #close(socket: MachineSocket): void {
     this.#sockets.delete(socket.id);
     this.#bindings.release(socket);
     if (this.#resets(socket.connection)) socket.connection?.setOptions({ resetsOnClose: true });
@@ -375,7 +375,7 @@ export class NetworkStack {
   }
 
   /** A shutdown of both directions is a close, in a program whose threads block on the socket. */
-  #shutdown({ connection }: Socket, endsReading: boolean): Failure | undefined {
+  #shutdown({ connection }: MachineSocket, endsReading: boolean): FailedCall | undefined {
     if (connection === undefined) return { errno: 'ENOTCONN' };
     if (!endsReading || !this.#resets(connection)) return connection.shutdown();
     connection.abort();
@@ -387,7 +387,7 @@ export class NetworkStack {
     return connection.status.unacknowledgedBytes === 0;
   }
 
-  #resolve(given: string): readonly string[] | Failure {
+  #resolve(given: string): readonly string[] | FailedCall {
     const { host, hosts, diagnostics } = this.#options;
     const name = given.toLowerCase().replace(/\.$/, '');
     const addresses = name === 'localhost' ? ['127.0.0.1'] : hosts.resolve(host.id, name);

@@ -5,9 +5,9 @@
  */
 import { defined } from '../../../base/assert.ts';
 import type { SocketCall } from '../../../simulator/index.ts';
-import type { Failure } from '../failure.ts';
+import type { FailedCall } from '../failure.ts';
 import type { SocketOptions, SocketStatus } from './calls.ts';
-import { resetFor, type Syn, type TcpPacket } from './packets.ts';
+import { resetFor, type Syn, type TcpSegment } from './packets.ts';
 import { RoundTripTime } from './round-trip-time.ts';
 import { finTimeoutUs, maxRetries, mssBytes, sendBufferBytes } from './tcp-defaults.ts';
 import { TcpReceiver } from './tcp-receiver.ts';
@@ -20,7 +20,7 @@ export type TcpTimer = 'retransmit' | 'window-probe' | 'keep-alive' | 'fin-timeo
 
 export interface TcpEnvironment {
   readonly medium: Medium;
-  send(packet: TcpPacket): void;
+  send(packet: TcpSegment): void;
   /** Undefined if the run is not traced, and within a machine. */
   readonly trace: ((call: SocketCall) => void) | undefined;
   nowUs(): number;
@@ -115,7 +115,7 @@ export class TcpConnection {
     this.#restartsTimer ||= this.#timer === 'keep-alive' && options.keepAlive !== undefined;
   }
 
-  takeError(): Failure | undefined {
+  takeError(): FailedCall | undefined {
     const errno = this.#errno;
     this.#errno = undefined;
     if (errno === undefined) return undefined;
@@ -124,7 +124,7 @@ export class TcpConnection {
   }
 
   /** As on Linux, bytes and a FIN that arrived before an error are read first. */
-  read(maxBytes: number): Uint8Array | Failure {
+  read(maxBytes: number): Uint8Array | FailedCall {
     if (!this.isReadable) return { errno: 'EAGAIN' };
     const bytes = this.#receiver.read(Math.min(maxBytes, this.#readLimitBytes));
     this.#isAckPending ||= this.#receiver.needsWindowUpdate;
@@ -140,11 +140,11 @@ export class TcpConnection {
     return count > 0 ? this.#receiver.peek(count) : undefined;
   }
 
-  peek(maxBytes: number): Uint8Array | Failure {
+  peek(maxBytes: number): Uint8Array | FailedCall {
     return this.#receiver.unreadBytes > 0 ? this.#receiver.peek(maxBytes) : this.read(maxBytes);
   }
 
-  write(bytes: Uint8Array): number | Failure {
+  write(bytes: Uint8Array): number | FailedCall {
     if (this.state === 'closed' || this.#sender.isShutDown) return this.takeError() ?? { errno: 'EPIPE' };
     if (this.state !== 'established') return { errno: 'EAGAIN' };
     const count = this.#sender.write(bytes);
@@ -161,7 +161,7 @@ export class TcpConnection {
     return count === 0 && bytes.length > 0 ? { errno: 'EAGAIN' } : count;
   }
 
-  shutdown(): Failure | undefined {
+  shutdown(): FailedCall | undefined {
     if (this.state !== 'established') return { errno: 'ENOTCONN' };
     if (!this.isOrphan) this.#trace('close');
     this.#sender.isShutDown = true;
@@ -188,7 +188,7 @@ export class TcpConnection {
     if (this.state === 'established') this.#receiveReset(this.#receiver.next);
   }
 
-  receive(packet: TcpPacket): void {
+  receive(packet: TcpSegment): void {
     if (this.state === 'syn-sent' && packet.kind === 'syn-ack') this.#epoch = packet.epoch;
     if (packet.kind === 'syn') {
       if (this.state === 'syn-received') this.#sendControl('syn-ack');
@@ -270,7 +270,7 @@ export class TcpConnection {
     else if (sequence === next) this.#end('ECONNRESET');
   }
 
-  #receiveSegment(packet: TcpPacket): void {
+  #receiveSegment(packet: TcpSegment): void {
     const isProgress = this.#sender.acknowledge(packet.acknowledged, packet.windowEnd) || this.state !== 'established';
     if (this.state === 'syn-sent') this.#trace('connect');
     this.state = 'established';
@@ -317,7 +317,7 @@ export class TcpConnection {
   }
 
   /** Do not spread the result: V8 gives each such copy a hidden class of its own, which slows all its readers. */
-  #packet<Kind extends TcpPacket['kind']>(kind: Kind, sequence = this.#sender.next) {
+  #packet<Kind extends TcpSegment['kind']>(kind: Kind, sequence = this.#sender.next) {
     this.#isAckPending = false;
     return {
       kind,

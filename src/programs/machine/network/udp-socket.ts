@@ -1,6 +1,6 @@
 /** The state of one UDP socket: its addresses, its receive buffer and its pending error. No address is IPv4-mapped. */
 import type { NodeId } from '../../../contract/index.ts';
-import type { Failure } from '../failure.ts';
+import type { FailedCall } from '../failure.ts';
 import { covers, mapIpv4 } from './addresses.ts';
 import type { Datagram, InetAddress, InetFamily, SocketId, UdpOptions } from './calls.ts';
 
@@ -9,7 +9,7 @@ const bufferBytes = 212_992;
 /** The size of an `sk_buff`. It also bounds the number of empty datagrams. */
 const overheadBytes = 256;
 
-export class UdpSocket {
+export class MachineUdpSocket {
   readonly id: SocketId;
   readonly family: InetFamily;
   options: UdpOptions = {};
@@ -18,7 +18,7 @@ export class UdpSocket {
   peer: InetAddress | undefined;
   /** The program has chosen the port. */
   isServer = false;
-  error: Failure | undefined;
+  error: FailedCall | undefined;
   /** The instance that each load balancer has chosen, by `address:port`. As with conntrack, it keeps its choice. */
   readonly flows = new Map<string, { readonly node: NodeId; readonly to: InetAddress }>();
   readonly #queue: Datagram[] = [];
@@ -51,7 +51,7 @@ export class UdpSocket {
   }
 
   /** A pending error comes before the queued datagrams. */
-  receive(isPeek: boolean): Datagram | Failure {
+  receive(isPeek: boolean): Datagram | FailedCall {
     const { first } = this;
     if (first === undefined || this.error !== undefined) return this.takeError() ?? { errno: 'EAGAIN' };
     if (isPeek) return first;
@@ -60,7 +60,7 @@ export class UdpSocket {
     return first;
   }
 
-  takeError(): Failure | undefined {
+  takeError(): FailedCall | undefined {
     const { error } = this;
     this.error = undefined;
     return error;

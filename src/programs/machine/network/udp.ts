@@ -5,7 +5,7 @@
 
 import { defined } from '../../../base/assert.ts';
 import type { NodeId } from '../../../contract/index.ts';
-import { type Failure, isFailure } from '../failure.ts';
+import { type FailedCall, isFailure } from '../failure.ts';
 import { addressOf, isIpv6, isLoopback, isWildcard, loopbackFor, nameServerAddress, unmapIpv4 } from './addresses.ts';
 import type { InetAddress, InetFamily, SocketEvent, SocketId, UdpCalls, UdpStatus } from './calls.ts';
 import type { LinkState, NetworkHost } from './connection-table.ts';
@@ -15,7 +15,7 @@ import { answerQuery, dnsPort, type Resolver } from './name-server.ts';
 import type { UdpPacket } from './packets.ts';
 import { PortIndex } from './port-index.ts';
 import { ephemeralPorts } from './tcp-defaults.ts';
-import { UdpSocket } from './udp-socket.ts';
+import { MachineUdpSocket } from './udp-socket.ts';
 
 const maxDatagramBytes = 65_507;
 
@@ -47,8 +47,8 @@ export class Udp {
   };
   readonly #environment: UdpEnvironment;
   readonly #address: string;
-  readonly #sockets = new Map<SocketId, UdpSocket>();
-  readonly #ports = new PortIndex<UdpSocket>();
+  readonly #sockets = new Map<SocketId, MachineUdpSocket>();
+  readonly #ports = new PortIndex<MachineUdpSocket>();
 
   constructor(environment: UdpEnvironment) {
     this.#environment = environment;
@@ -74,24 +74,24 @@ export class Udp {
     for (const socket of this.#sockets.values()) this.#close(socket);
   }
 
-  #close(socket: UdpSocket | undefined): void {
+  #close(socket: MachineUdpSocket | undefined): void {
     if (socket === undefined) return;
     this.#sockets.delete(socket.id);
     this.#ports.delete(socket.local.port, socket);
     if (socket.isServer) this.#publishPorts();
   }
 
-  #get(id: SocketId): UdpSocket {
+  #get(id: SocketId): MachineUdpSocket {
     return defined(this.#sockets.get(id), 'the UDP socket');
   }
 
   #open(family: InetFamily): SocketId {
     const id = this.#environment.nextId();
-    this.#sockets.set(id, new UdpSocket(id, family));
+    this.#sockets.set(id, new MachineUdpSocket(id, family));
     return id;
   }
 
-  #bind(socket: UdpSocket, wanted: InetAddress): Failure | undefined {
+  #bind(socket: MachineUdpSocket, wanted: InetAddress): FailedCall | undefined {
     if (socket.local.port !== 0) return { errno: 'EINVAL' };
     const address = unmapIpv4(wanted.address);
     if (!isWildcard(address) && !this.#isOwn(address)) return { errno: 'EADDRNOTAVAIL' };
@@ -108,14 +108,14 @@ export class Udp {
   }
 
   /** Succeeds for every IPv4 address: resolvers connect only to learn the source address. */
-  #connect(socket: UdpSocket, given: InetAddress | undefined): Failure | undefined {
+  #connect(socket: MachineUdpSocket, given: InetAddress | undefined): FailedCall | undefined {
     const peer = given && this.#destination(socket, given);
     if (isFailure(peer)) return peer;
     socket.peer = peer;
     return undefined;
   }
 
-  #status(socket: UdpSocket): UdpStatus {
+  #status(socket: MachineUdpSocket): UdpStatus {
     const { local, peer, first, error } = socket;
     return {
       local: socket.inFamily(peer === undefined ? local : this.#sourceFor(socket, peer)),
@@ -125,7 +125,11 @@ export class Udp {
     };
   }
 
-  #send(socket: UdpSocket, bytes: Uint8Array, given: InetAddress | undefined): SocketId | Failure | undefined {
+  #send(
+    socket: MachineUdpSocket,
+    bytes: Uint8Array,
+    given: InetAddress | undefined,
+  ): SocketId | FailedCall | undefined {
     const to = given === undefined ? socket.peer : this.#destination(socket, given);
     if (to === undefined || isFailure(to)) return to ?? { errno: 'EDESTADDRREQ' };
     if (to.port === 0) return { errno: 'EINVAL' };
@@ -147,7 +151,7 @@ export class Udp {
     return target?.enqueue(bytes, from, to) ? target.id : undefined;
   }
 
-  #sendRemotely(socket: UdpSocket, bytes: Uint8Array, to: InetAddress): Failure | undefined {
+  #sendRemotely(socket: MachineUdpSocket, bytes: Uint8Array, to: InetAddress): FailedCall | undefined {
     const { send, link, diagnostics } = this.#environment;
     if (isLoopback(socket.local.address)) return { errno: 'EINVAL' };
     const node = this.#route(socket, to);
@@ -160,7 +164,7 @@ export class Udp {
     return undefined;
   }
 
-  #route({ flows }: UdpSocket, to: InetAddress): NodeId | undefined {
+  #route({ flows }: MachineUdpSocket, to: InetAddress): NodeId | undefined {
     const { host, hosts } = this.#environment;
     const key = `${to.address}:${to.port}`;
     const previous = flows.get(key)?.node;
@@ -179,7 +183,7 @@ export class Udp {
   }
 
   /** A connected socket takes datagrams only from its peer. The most specific socket wins, and then the newest. */
-  #socketFor(from: InetAddress, to: InetAddress): UdpSocket | undefined {
+  #socketFor(from: InetAddress, to: InetAddress): MachineUdpSocket | undefined {
     const bound = this.#ports.at(to.port).filter((socket) => socket.isBoundTo(to));
     const unconnected = bound.filter(({ peer }) => peer === undefined);
     return (
@@ -197,7 +201,7 @@ export class Udp {
   }
 
   /** The first destination binds the socket to a port. */
-  #destination(socket: UdpSocket, given: InetAddress): InetAddress | Failure {
+  #destination(socket: MachineUdpSocket, given: InetAddress): InetAddress | FailedCall {
     const plain = unmapIpv4(given.address);
     const address = isWildcard(plain) ? loopbackFor(plain) : plain;
     if (isIpv6(address) && !isLoopback(address)) return { errno: 'ENETUNREACH' };
@@ -208,7 +212,7 @@ export class Udp {
     return { address, port: given.port };
   }
 
-  #sourceFor({ local }: UdpSocket, to: InetAddress): InetAddress {
+  #sourceFor({ local }: MachineUdpSocket, to: InetAddress): InetAddress {
     const address = isLoopback(to.address) ? loopbackFor(to.address) : this.#address;
     return isWildcard(local.address) ? { address, port: local.port } : local;
   }
@@ -239,13 +243,13 @@ export class Udp {
   }
 }
 
-function conflicts(one: UdpSocket, other: UdpSocket): boolean {
+function conflicts(one: MachineUdpSocket, other: MachineUdpSocket): boolean {
   const isShared = one.options.sharesPort && other.options.sharesPort;
   return !isShared && (one.isBoundTo(other.local) || other.isBoundTo(one.local));
 }
 
 /** Only a connected socket learns that its datagram was refused. Returns whether the socket has a new error. */
-function refuse(socket: UdpSocket): boolean {
+function refuse(socket: MachineUdpSocket): boolean {
   if (socket.peer === undefined || socket.error !== undefined) return false;
   socket.error = { errno: 'ECONNREFUSED' };
   return true;

@@ -4,7 +4,7 @@
  */
 import { BuiltinModule, binding, internal, type NodeInternal } from './system.ts';
 
-export interface Scope {
+export interface BuiltinScope {
   require(id: string): NodeInternal;
   binding(name: string): NodeInternal;
 }
@@ -25,7 +25,7 @@ export function switchPlatform(platform: string): string {
 export const primordials: NodeInternal = Object.create(internal('internal/test/binding').primordials);
 
 /** Evaluates a `BuiltinModule` unless it has loaded. Returns its exports. */
-export function loadBuiltin(module: NodeInternal, scope: Scope): NodeInternal {
+export function loadBuiltin(module: NodeInternal, scope: BuiltinScope): NodeInternal {
   if (module.loaded || module.loading) return module.exports;
   module.loading = true;
   // The importer may be the package of an addon, which sees the real platform.
@@ -41,7 +41,7 @@ export function loadBuiltin(module: NodeInternal, scope: Scope): NodeInternal {
 }
 
 /** The next use of the module evaluates it again, in this scope. Earlier users keep the old instance. */
-export function resetBuiltin(id: string, scope: Scope): void {
+export function resetBuiltin(id: string, scope: BuiltinScope): void {
   const module = new BuiltinModule(id);
   module.compileForInternalLoader = () => loadBuiltin(module, scope);
   BuiltinModule.map.set(id, module);

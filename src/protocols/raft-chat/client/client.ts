@@ -4,10 +4,10 @@
  */
 import { messageOf } from '../../../contract/bytes/index.ts';
 import type { Host, NodeId, Operation, Outcome, Process, RoomId } from '../../../contract/index.ts';
-import type { Request } from '../state/entry.ts';
+import type { ClientRequest } from '../state/entry.ts';
 import type { DeliveryRules } from '../state/rules.ts';
 import type { Settings } from '../state/settings.ts';
-import type { Cursor, Packet, PacketOf } from '../wire/packets.ts';
+import type { Cursor, PacketOf, RaftChatPacket } from '../wire/packets.ts';
 import { backoffUs, ClientConnection, type ConnectionOwner } from './connection.ts';
 import { Outbox } from './outbox.ts';
 import { ClientRooms } from './rooms.ts';
@@ -32,8 +32,8 @@ export interface ClientOptions {
 }
 
 /** A simulation may have 100,000 clients, so rarely needed parts are created on first use. */
-export class Client implements Process<Packet>, ConnectionOwner {
-  readonly #host: Host<Packet>;
+export class RaftChatClient implements Process<RaftChatPacket>, ConnectionOwner {
+  readonly #host: Host<RaftChatPacket>;
   readonly #options: ClientOptions;
   readonly #nonce: number;
   readonly #connection: ClientConnection;
@@ -52,7 +52,7 @@ export class Client implements Process<Packet>, ConnectionOwner {
   #isStoreOpen: boolean;
   #failure: string | undefined;
 
-  constructor(host: Host<Packet>, options: ClientOptions) {
+  constructor(host: Host<RaftChatPacket>, options: ClientOptions) {
     const { rules, settings, gateways, isDurable } = options;
     this.#host = host;
     this.#options = options;
@@ -143,7 +143,7 @@ export class Client implements Process<Packet>, ConnectionOwner {
     }
   }
 
-  receive(_from: NodeId, packet: Packet): void {
+  receive(_from: NodeId, packet: RaftChatPacket): void {
     switch (packet.kind) {
       case 'page':
         if (this.#connection.accepts(packet)) this.#takePage(packet);
@@ -224,7 +224,7 @@ export class Client implements Process<Packet>, ConnectionOwner {
     return outbox;
   }
 
-  #addRequest(request: Request): void {
+  #addRequest(request: ClientRequest): void {
     const { room } = request;
     const outbox = this.#outboxOf(room);
     const position = this.#rooms.lastKnownPosition(room);
@@ -234,7 +234,7 @@ export class Client implements Process<Packet>, ConnectionOwner {
     outbox?.add(request, position);
   }
 
-  #reportOutcome(request: Request, outcome: Outcome, reason?: string): void {
+  #reportOutcome(request: ClientRequest, outcome: Outcome, reason?: string): void {
     this.#retries = 0;
     if (request.kind === 'leave') this.#rooms.markLeft(request.room);
     if (request.kind === 'join' && outcome === 'acknowledged') this.#rooms.markJoined(request.room);
@@ -250,7 +250,7 @@ export class Client implements Process<Packet>, ConnectionOwner {
   }
 
   /** Sends a request, and repeats it if there is no answer. */
-  #send(packet: Packet): void {
+  #send(packet: RaftChatPacket): void {
     if (!this.#connection.isUp) return;
     this.#connection.send(packet);
     if (!this.#isRetryScheduled) this.#scheduleRetry();
@@ -283,7 +283,7 @@ export class Client implements Process<Packet>, ConnectionOwner {
 }
 
 export interface ClientReadsOptions {
-  readonly host: Host<Packet>;
+  readonly host: Host<RaftChatPacket>;
   readonly nonce: number;
   /** Does nothing while disconnected. */
   readonly send: (packet: PacketOf<'read'>) => void;

@@ -6,7 +6,7 @@
 import { defined } from '../../../base/assert.ts';
 import type { Host, NodeId } from '../../../contract/index.ts';
 import type { Settings } from '../state/settings.ts';
-import type { Cursor, Packet, PacketOf } from '../wire/packets.ts';
+import type { Cursor, PacketOf, RaftChatPacket } from '../wire/packets.ts';
 
 /** The client gives up a gateway after this many unanswered hellos. */
 const maxMissedHellos = 3;
@@ -19,7 +19,7 @@ export interface ConnectionOwner {
 }
 
 export interface ClientConnectionOptions {
-  readonly host: Host<Packet>;
+  readonly host: Host<RaftChatPacket>;
   readonly settings: Settings;
   readonly nonce: number;
   readonly gateways: readonly NodeId[];
@@ -27,7 +27,7 @@ export interface ClientConnectionOptions {
 }
 
 export class ClientConnection {
-  readonly #host: Host<Packet>;
+  readonly #host: Host<RaftChatPacket>;
   readonly #settings: Settings;
   readonly #nonce: number;
   readonly #gateways: readonly NodeId[];
@@ -118,7 +118,7 @@ export class ClientConnection {
     this.#owner.connected();
   }
 
-  send(packet: Packet): void {
+  send(packet: RaftChatPacket): void {
     this.#host.send(this.#gateway, packet);
   }
 
@@ -196,7 +196,7 @@ export class ClientConnection {
 const maxFactor = 4;
 
 /** Exponential backoff with jitter: between half and all of `firstUs` · 2^`tries`, at most 4 · `firstUs`. */
-export function backoffUs(host: Host<Packet>, firstUs: number, tries: number): number {
+export function backoffUs(host: Host<RaftChatPacket>, firstUs: number, tries: number): number {
   const fullUs = firstUs * Math.min(maxFactor, 2 ** Math.min(tries, 30));
   return Math.ceil(fullUs / 2 + (host.random('backoff') * fullUs) / 2);
 }

@@ -7,23 +7,23 @@
  */
 import { messageIdOf } from '../../../contract/bytes/index.ts';
 import type { Host, Outcome, RoomId } from '../../../contract/index.ts';
-import type { Request } from '../state/entry.ts';
+import type { ClientRequest } from '../state/entry.ts';
 import { nextDigest } from '../state/room.ts';
 import type { DeliveryRules } from '../state/rules.ts';
-import type { Packet, PacketOf, SessionProgress } from '../wire/packets.ts';
+import type { PacketOf, RaftChatPacket, SessionProgress } from '../wire/packets.ts';
 
 export interface OutboxOptions {
-  readonly host: Host<Packet>;
+  readonly host: Host<RaftChatPacket>;
   readonly rules: DeliveryRules;
   readonly nonce: number;
   readonly room: RoomId;
   readonly maxPerPacket: number;
-  readonly send: (packet: Packet) => void;
-  readonly onOutcome: (request: Request, outcome: Outcome, reason?: string) => void;
+  readonly send: (packet: RaftChatPacket) => void;
+  readonly onOutcome: (request: ClientRequest, outcome: Outcome, reason?: string) => void;
 }
 
 interface PendingRequest {
-  readonly request: Request;
+  readonly request: ClientRequest;
   /** A position that the room had reached before the request. The request's message gets a higher one. */
   readonly floor: number;
 }
@@ -79,7 +79,7 @@ export class Outbox {
   }
 
   /** `floor`: a position that the room has reached. */
-  add(request: Request, floor: number): void {
+  add(request: ClientRequest, floor: number): void {
     this.#pending.push({ request, floor });
     this.positionAtLastRequest = floor;
     if (this.#session === 0 ? this.#pending.length === 1 : this.#canSendMore) this.send();

@@ -1,7 +1,7 @@
 /** The connections of a gateway. Only a client's newest connection counts. A silent client is disconnected. */
 import type { Host, NodeId, RoomId } from '../../../contract/index.ts';
 import type { Settings } from '../state/settings.ts';
-import type { ClientProcess, Cursor, Packet, PacketOf, SessionProgress } from '../wire/packets.ts';
+import type { ClientProcess, Cursor, PacketOf, RaftChatPacket, SessionProgress } from '../wire/packets.ts';
 
 /** A client is disconnected after this many missed hellos. */
 const maxMissedHellos = 4;
@@ -15,7 +15,7 @@ interface ReportedProgress {
   reported: SessionProgress | undefined;
 }
 
-export class Connection implements ClientProcess {
+export class GatewayConnection implements ClientProcess {
   readonly client: NodeId;
   readonly nonce: number;
   readonly connectionNumber: number;
@@ -102,17 +102,17 @@ export interface GatewayIdAndEpoch {
 export class GatewayClients implements GatewayIdAndEpoch {
   readonly gatewayId: number;
   connectionEpoch = 0;
-  readonly #host: Host<Packet>;
+  readonly #host: Host<RaftChatPacket>;
   readonly #settings: Settings;
-  readonly #onClosed: (connection: Connection) => void;
-  readonly #connections = new Map<NodeId, Connection>();
+  readonly #onClosed: (connection: GatewayConnection) => void;
+  readonly #connections = new Map<NodeId, GatewayConnection>();
   #isDraining = false;
   /** Accepted in the current rate-limit window. */
   #newConnections = 0;
   #windowStartUs = 0;
 
   /** `onClosed`: a connection ended, or a newer one replaced it. */
-  constructor(host: Host<Packet>, settings: Settings, onClosed: (connection: Connection) => void) {
+  constructor(host: Host<RaftChatPacket>, settings: Settings, onClosed: (connection: GatewayConnection) => void) {
     this.#host = host;
     this.#settings = settings;
     this.#onClosed = onClosed;
@@ -120,11 +120,11 @@ export class GatewayClients implements GatewayIdAndEpoch {
     this.#closeSilent();
   }
 
-  [Symbol.iterator](): Iterator<Connection> {
+  [Symbol.iterator](): Iterator<GatewayConnection> {
     return this.#connections.values();
   }
 
-  get(client: NodeId): Connection | undefined {
+  get(client: NodeId): GatewayConnection | undefined {
     return this.#connections.get(client);
   }
 
@@ -132,7 +132,7 @@ export class GatewayClients implements GatewayIdAndEpoch {
   current(
     client: NodeId,
     { nonce, connectionNumber }: { readonly nonce: number; readonly connectionNumber: number },
-  ): Connection | undefined {
+  ): GatewayConnection | undefined {
     const connection = this.#connections.get(client);
     return connection?.nonce === nonce && connection.connectionNumber === connectionNumber ? connection : undefined;
   }
@@ -141,7 +141,7 @@ export class GatewayClients implements GatewayIdAndEpoch {
    * Accepts a hello. Undefined if it is late, or the gateway accepts no connection now. `isNew`: the hello
    * opened the connection.
    */
-  connect(client: NodeId, packet: PacketOf<'hello'>): { connection: Connection; isNew: boolean } | undefined {
+  connect(client: NodeId, packet: PacketOf<'hello'>): { connection: GatewayConnection; isNew: boolean } | undefined {
     const known = this.#connections.get(client);
     if (known?.nonce === packet.nonce && known.connectionNumber > packet.connectionNumber) return undefined;
     let connection = this.current(client, packet);
@@ -153,7 +153,7 @@ export class GatewayClients implements GatewayIdAndEpoch {
     if (isNew && !this.#mayAcceptConnection()) return undefined;
     if (connection === undefined) {
       if (known !== undefined) this.#onClosed(known);
-      connection = new Connection(client, packet);
+      connection = new GatewayConnection(client, packet);
       this.#connections.set(client, connection);
       this.connectionEpoch++;
     }
@@ -198,7 +198,7 @@ export class GatewayClients implements GatewayIdAndEpoch {
     return true;
   }
 
-  #close(connection: Connection): void {
+  #close(connection: GatewayConnection): void {
     this.#connections.delete(connection.client);
     this.#onClosed(connection);
   }

@@ -7,8 +7,8 @@ import type { Host, NodeId, Operation, Process, RoomId } from '../../../contract
 import type { Effect } from '../state/entry.ts';
 import type { DeliveryRules } from '../state/rules.ts';
 import type { Settings } from '../state/settings.ts';
-import type { ClientMembership, Packet, PacketOf } from '../wire/packets.ts';
-import { type Connection, GatewayClients } from './clients.ts';
+import type { ClientMembership, PacketOf, RaftChatPacket } from '../wire/packets.ts';
+import { GatewayClients, type GatewayConnection } from './clients.ts';
 import { OperatorRequests } from './operator-requests.ts';
 import { GatewayRoom } from './room.ts';
 import { GatewayShard, RoutingTable, type ShardOptions } from './shard.ts';
@@ -19,8 +19,8 @@ export interface GatewayOptions {
   readonly shards: readonly Omit<ShardOptions, 'settings'>[];
 }
 
-export class Gateway implements Process<Packet> {
-  readonly #host: Host<Packet>;
+export class Gateway implements Process<RaftChatPacket> {
+  readonly #host: Host<RaftChatPacket>;
   readonly #settings: Settings;
   readonly #rules: DeliveryRules;
   readonly #shards: readonly GatewayShard[];
@@ -31,7 +31,7 @@ export class Gateway implements Process<Packet> {
   /** The rooms that clients of this gateway are members of. */
   readonly #rooms = new Map<RoomId, GatewayRoom>();
 
-  constructor(host: Host<Packet>, { rules, settings, shards }: GatewayOptions) {
+  constructor(host: Host<RaftChatPacket>, { rules, settings, shards }: GatewayOptions) {
     this.#host = host;
     this.#settings = settings;
     this.#rules = rules;
@@ -65,7 +65,7 @@ export class Gateway implements Process<Packet> {
       this.#operatorRequests.ensureRoom(`${args.room}`, name === 'create');
   }
 
-  receive(from: NodeId, packet: Packet): void {
+  receive(from: NodeId, packet: RaftChatPacket): void {
     switch (packet.kind) {
       case 'leaderHint':
         this.#shardOfReplica.get(from)?.learnLeader(from, packet.leader);
@@ -197,7 +197,7 @@ export class Gateway implements Process<Packet> {
   /** Records a client's membership in a room of this shard. Returns the room if the client is a member. */
   #addMembership(
     shard: GatewayShard,
-    connection: Connection,
+    connection: GatewayConnection,
     { epoch, head, member, ...progress }: ClientMembership,
   ): GatewayRoom | undefined {
     this.#reroute(progress.room, shard, epoch);
@@ -266,7 +266,7 @@ export class Gateway implements Process<Packet> {
     this.#rooms.delete(room);
   }
 
-  #sendProgress(connection: Connection, room: RoomId): void {
+  #sendProgress(connection: GatewayConnection, room: RoomId): void {
     const { client, nonce, connectionNumber } = connection;
     const progress = connection.takeProgress(room);
     if (progress !== undefined) this.#host.send(client, { kind: 'sessionProgress', nonce, connectionNumber, progress });

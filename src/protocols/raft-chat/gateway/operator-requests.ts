@@ -8,7 +8,7 @@
 import { getOrCreate } from '../../../base/maps.ts';
 import type { Host, RoomId } from '../../../contract/index.ts';
 import type { Settings } from '../state/settings.ts';
-import type { Packet, PacketOf } from '../wire/packets.ts';
+import type { PacketOf, RaftChatPacket } from '../wire/packets.ts';
 import type { RoutingTable } from './shard.ts';
 
 /** A request is repeated after this many heartbeats. */
@@ -17,13 +17,13 @@ const retryHeartbeats = 4;
 type OperatorRequest = PacketOf<'prepareMove' | 'moveRoom' | 'ensureRoom'>;
 
 export class OperatorRequests {
-  readonly #host: Host<Packet>;
+  readonly #host: Host<RaftChatPacket>;
   readonly #settings: Settings;
   readonly #routes: RoutingTable;
   /** Only the first request of each room is in flight. */
   readonly #queues = new Map<RoomId, OperatorRequest[]>();
 
-  constructor(host: Host<Packet>, settings: Settings, routes: RoutingTable) {
+  constructor(host: Host<RaftChatPacket>, settings: Settings, routes: RoutingTable) {
     this.#host = host;
     this.#settings = settings;
     this.#routes = routes;

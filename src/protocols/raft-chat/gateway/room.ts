@@ -9,12 +9,12 @@ import type { Host, Message, NodeId, RoomId } from '../../../contract/index.ts';
 import type { Member } from '../state/entry.ts';
 import type { DeliveryRules } from '../state/rules.ts';
 import type { Settings } from '../state/settings.ts';
-import type { Packet, PacketOf, Page } from '../wire/packets.ts';
-import type { Connection, GatewayIdAndEpoch } from './clients.ts';
+import type { PacketOf, Page, RaftChatPacket } from '../wire/packets.ts';
+import type { GatewayConnection, GatewayIdAndEpoch } from './clients.ts';
 
 /** A member that is connected here, and how far it has got. */
 interface Subscriber {
-  readonly connection: Connection;
+  readonly connection: GatewayConnection;
   /** Identifies the client's membership: a later join has a higher number. It began after position `since`. */
   readonly joinNumber: number;
   readonly since: number;
@@ -36,7 +36,7 @@ interface LatestPage {
 const maxFetchedPages = 8;
 
 export interface GatewayRoomOptions {
-  readonly host: Host<Packet>;
+  readonly host: Host<RaftChatPacket>;
   readonly settings: Settings;
   readonly rules: DeliveryRules;
   readonly room: RoomId;
@@ -100,7 +100,7 @@ export class GatewayRoom {
   }
 
   /** Ignores a membership that is known, or older than the known one. */
-  addMember(connection: Connection, { joinNumber, since }: Member): void {
+  addMember(connection: GatewayConnection, { joinNumber, since }: Member): void {
     const { room } = this.#options;
     const known = this.#subscribers.get(connection.client);
     if (known?.connection === connection && known.joinNumber >= joinNumber) return;
@@ -132,7 +132,7 @@ export class GatewayRoom {
    * Handles a client's hello. Messages that were sent before its previous hello and are still unacknowledged count as
    * lost, and are retransmitted.
    */
-  resume(connection: Connection): void {
+  resume(connection: GatewayConnection): void {
     const subscriber = this.#subscribers.get(connection.client);
     if (subscriber === undefined) return;
     const cursor = connection.cursorIn(this.#options.room);

@@ -11,7 +11,7 @@ import type { Host, NodeId, RoomId } from '../../../contract/index.ts';
 import type { Effect } from '../state/entry.ts';
 import { RecentEffects } from '../state/recent-effects.ts';
 import { type Settings, shardOf } from '../state/settings.ts';
-import type { ClientProcess, Packet, PacketOf } from '../wire/packets.ts';
+import type { ClientProcess, PacketOf, RaftChatPacket } from '../wire/packets.ts';
 
 /** The leader is considered silent after this many unanswered subscriptions. */
 const maxUnanswered = 1;
@@ -27,7 +27,7 @@ export interface ShardOptions {
 }
 
 export class GatewayShard {
-  readonly #host: Host<Packet>;
+  readonly #host: Host<RaftChatPacket>;
   readonly #options: ShardOptions;
   /** Its `through` is the log index up to which the effects are known. */
   readonly #recentEffects: RecentEffects;
@@ -36,7 +36,7 @@ export class GatewayShard {
   readonly #pendingLookups = new Map<NodeId, ClientProcess>();
   #leader: NodeId;
   /** Packets sent to the leader since it was last heard. */
-  readonly #unanswered: Packet[] = [];
+  readonly #unanswered: RaftChatPacket[] = [];
   #term = 0;
   /** Periodic subscriptions since the leader was last heard. Starts at the limit, because the leader is unknown. */
   #unansweredCount = maxUnanswered;
@@ -48,7 +48,7 @@ export class GatewayShard {
   #hasSubscribedEarly = false;
   #isLookupScheduled = false;
 
-  constructor(host: Host<Packet>, options: ShardOptions) {
+  constructor(host: Host<RaftChatPacket>, options: ShardOptions) {
     const { settings, replicas } = options;
     this.#host = host;
     this.#options = options;
@@ -65,7 +65,7 @@ export class GatewayShard {
   }
 
   /** Sends to the leader. If the next effects come from a new leader, the packet is resent to that leader. */
-  send(packet: Packet): void {
+  send(packet: RaftChatPacket): void {
     const { cache: maxKept } = this.#options.settings;
     if (this.#unanswered.length < maxKept) this.#unanswered.push(packet);
     this.#host.send(this.#leader, packet);

@@ -5,7 +5,7 @@
  */
 import { defined } from '../../../base/assert.ts';
 import type { NodeId, RoomId } from '../../../contract/index.ts';
-import type { EntryBody, Sender } from '../state/entry.ts';
+import type { EntryBody, RequestSender } from '../state/entry.ts';
 import { runningDigests } from '../state/room.ts';
 import type { PacketOf } from '../wire/packets.ts';
 import type { ReplicaState } from './replica-state.ts';
@@ -87,7 +87,7 @@ export class Admission {
   }
 
   /** The session's newest request in the log that is not applied yet. */
-  #newestProposed(room: RoomId, session: number): Sender | undefined {
+  #newestProposed(room: RoomId, session: number): RequestSender | undefined {
     const isOfSession = (body: EntryBody) =>
       body.kind === 'request' && body.request.room === room && body.sender.session === session;
     const newest = this.#newestUnapplied(isOfSession);

@@ -4,10 +4,10 @@
  * requests votes (Raft, section 5.2).
  */
 import type { NodeId } from '../../../contract/index.ts';
-import { isForLeader, type Packet } from '../wire/packets.ts';
-import type { ReplicaState, Role } from './replica-state.ts';
+import { isForLeader, type RaftChatPacket } from '../wire/packets.ts';
+import type { ReplicaRole, ReplicaState } from './replica-state.ts';
 
-export class Candidate implements Role {
+export class Candidate implements ReplicaRole {
   readonly name = 'candidate';
   readonly #replica: ReplicaState;
   readonly #onElected: () => void;
@@ -33,7 +33,7 @@ export class Candidate implements Role {
     this.#replica.host.clearTimer('election');
   }
 
-  receive(from: NodeId, packet: Packet): void {
+  receive(from: NodeId, packet: RaftChatPacket): void {
     if (isForLeader(packet)) {
       this.#replica.host.send(from, { kind: 'leaderHint', leader: 0 });
     }

@@ -3,10 +3,10 @@
  * that match the leader's log and are on its own disk.
  */
 import type { NodeId } from '../../../contract/index.ts';
-import { isForLeader, type Packet, type PacketOf } from '../wire/packets.ts';
-import type { ReplicaState, Role } from './replica-state.ts';
+import { isForLeader, type PacketOf, type RaftChatPacket } from '../wire/packets.ts';
+import type { ReplicaRole, ReplicaState } from './replica-state.ts';
 
-export class Follower implements Role {
+export class Follower implements ReplicaRole {
   readonly name = 'follower';
   readonly #replica: ReplicaState;
   readonly #onElectionTimeout: () => void;
@@ -44,7 +44,7 @@ export class Follower implements Role {
     this.#replica.log.onSynced = () => {};
   }
 
-  receive(from: NodeId, packet: Packet): void {
+  receive(from: NodeId, packet: RaftChatPacket): void {
     if (packet.kind === 'appendEntries') this.#appendEntries(from, packet);
     else if (packet.kind === 'readIndexResponse') {
       // The read index is committed, so this follower can apply up to there without waiting for the next append.
@@ -57,7 +57,7 @@ export class Follower implements Role {
    * Answers reads itself, and forwards new sessions, submissions and moves of a room to another shard to the leader.
    * The sender gets a leader hint unless the follower answers.
    */
-  #serveOrForward(origin: NodeId, packet: Packet): void {
+  #serveOrForward(origin: NodeId, packet: RaftChatPacket): void {
     const { queries, host, options } = this.#replica;
     const { leader } = this;
     if (leader !== 0 && (packet.kind === 'read' || packet.kind === 'sessionStatus')) {

@@ -7,11 +7,11 @@ import { defined } from '../../../base/assert.ts';
 import type { NodeId, RoomId } from '../../../contract/index.ts';
 import type { Configuration } from '../state/configuration.ts';
 import { isMajority } from '../state/rules.ts';
-import type { Packet, PacketOf } from '../wire/packets.ts';
+import type { PacketOf, RaftChatPacket } from '../wire/packets.ts';
 import { Admission } from './admission.ts';
 import { RoomMigrator } from './migration.ts';
 import { ProgressTracker } from './progress.ts';
-import type { ReplicaState, Role } from './replica-state.ts';
+import type { ReplicaRole, ReplicaState } from './replica-state.ts';
 import { Subscriptions } from './subscriptions.ts';
 
 /**
@@ -23,7 +23,7 @@ const maxStuckTimeouts = 10;
 /** With a limit of one, a slow commit would delay the next request, and a lost batch would wait for a heartbeat. */
 const maxBatchesInFlight = 2;
 
-export class Leader implements Role {
+export class Leader implements ReplicaRole {
   readonly name = 'leader';
   readonly #replica: ReplicaState;
   readonly #onDeposed: () => void;
@@ -88,7 +88,7 @@ export class Leader implements Role {
     log.lastIndexReliedOn = () => Number.POSITIVE_INFINITY;
   }
 
-  receive(from: NodeId, packet: Packet): void {
+  receive(from: NodeId, packet: RaftChatPacket): void {
     this.#assertOwnTerm();
     this.#replica.options.rules.assert(packet.kind !== 'appendEntries', 'one leader per term');
     switch (packet.kind) {

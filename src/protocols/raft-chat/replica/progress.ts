@@ -5,7 +5,7 @@
  */
 import { defined } from '../../../base/assert.ts';
 import type { NodeId } from '../../../contract/index.ts';
-import type { Entry } from '../state/entry.ts';
+import type { LogEntry } from '../state/entry.ts';
 import { snapshotFile } from '../storage/files.ts';
 import type { PacketOf } from '../wire/packets.ts';
 import type { ReplicaState } from './replica-state.ts';
@@ -163,7 +163,7 @@ export class ProgressTracker {
   }
 
   /** The entries to send now, none for a probe; undefined if they are first read from disk. */
-  #nextEntries(node: NodeId, progress: Progress): readonly Entry[] | undefined {
+  #nextEntries(node: NodeId, progress: Progress): readonly LogEntry[] | undefined {
     const { log, options } = this.#replica;
     if (progress.sent < log.base.index) {
       // The log does not have the next entry any more. Probes at the snapshot's end.
@@ -192,7 +192,7 @@ export class ProgressTracker {
     });
   }
 
-  #append(node: NodeId, progress: Progress, entries: readonly Entry[]): void {
+  #append(node: NodeId, progress: Progress, entries: readonly LogEntry[]): void {
     const { hardState, commitIndex, host, log, options } = this.#replica;
     options.rules.assert(progress.match <= progress.sent, 'matchIndex < nextIndex');
     const prevLogIndex = progress.sent;

@@ -4,16 +4,16 @@
  * confirmed the commit index.
  */
 import type { Host, NodeId, RoomId } from '../../../contract/index.ts';
-import { type Entry, messageOfEntry } from '../state/entry.ts';
+import { type LogEntry, messageOfEntry } from '../state/entry.ts';
 import type { LastRequest } from '../state/room.ts';
 import type { Settings } from '../state/settings.ts';
 import type { State } from '../state/state.ts';
 import type { Log } from '../storage/log.ts';
-import type { ClientMembership, ClientProcess, Packet, PacketOf } from '../wire/packets.ts';
+import type { ClientMembership, ClientProcess, PacketOf, RaftChatPacket } from '../wire/packets.ts';
 
 /** The parts of a replica that queries read. */
 interface QueriedReplica {
-  readonly host: Host<Packet>;
+  readonly host: Host<RaftChatPacket>;
   readonly options: { readonly settings: Settings };
   readonly log: Pick<Log, 'read'>;
   readonly state: State;
@@ -169,7 +169,7 @@ export class RoomQueries {
   }
 
   /** Reads log entries. If the disk fails there is no answer, and the sender asks again. */
-  readEntries(indexes: readonly number[], then: (entries: readonly Entry[]) => void): void {
+  readEntries(indexes: readonly number[], then: (entries: readonly LogEntry[]) => void): void {
     this.#replica.log.read(indexes, (entries) => {
       if (entries !== undefined) then(entries);
     });

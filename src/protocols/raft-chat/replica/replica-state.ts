@@ -15,7 +15,7 @@ import type { Log } from '../storage/log.ts';
 import type { RecoveredReplica } from '../storage/recovery.ts';
 import { type Snapshot, storedSnapshotOf } from '../storage/snapshot.ts';
 import { SnapshotTaker } from '../storage/snapshots.ts';
-import type { Packet, ReplicaPacketBody } from '../wire/packets.ts';
+import type { RaftChatPacket, ReplicaPacketBody } from '../wire/packets.ts';
 import { RoomQueries } from './queries.ts';
 import { SnapshotReceiver } from './snapshot-receiver.ts';
 
@@ -37,9 +37,9 @@ export interface ReplicaOptions {
 }
 
 /** Follower, candidate or leader, for one term. */
-export interface Role {
+export interface ReplicaRole {
   readonly name: 'follower' | 'candidate' | 'leader';
-  receive(from: NodeId, packet: Packet): void;
+  receive(from: NodeId, packet: RaftChatPacket): void;
   /** This replica, or a leader heard within the shortest election timeout; otherwise 0. */
   readonly leader: NodeId;
   /** Clears the timers. Disk writes that complete later no longer affect this role. */
@@ -47,7 +47,7 @@ export interface Role {
 }
 
 export class ReplicaState {
-  readonly host: Host<Packet>;
+  readonly host: Host<RaftChatPacket>;
   readonly options: ReplicaOptions;
   readonly hardState: HardState;
   readonly log: Log;
@@ -59,7 +59,7 @@ export class ReplicaState {
   readonly snapshotReceiver: SnapshotReceiver;
 
   constructor(
-    host: Host<Packet>,
+    host: Host<RaftChatPacket>,
     options: ReplicaOptions,
     { hardState, log, stateBytes }: RecoveredReplica,
     disk: DiskOptions,

@@ -10,13 +10,13 @@ import { replicasNumbered } from '../state/configuration.ts';
 import { messageOfEntry } from '../state/entry.ts';
 import type { TermAndVote } from '../state/rules.ts';
 import { recover } from '../storage/recovery.ts';
-import type { Packet, PacketOf, RaftPacket } from '../wire/packets.ts';
+import type { PacketOf, RaftChatPacket, RaftPacket } from '../wire/packets.ts';
 import { Candidate } from './candidate.ts';
 import { Follower } from './follower.ts';
 import { Leader } from './leader.ts';
-import { type ReplicaOptions, ReplicaState, type Role } from './replica-state.ts';
+import { type ReplicaOptions, type ReplicaRole, ReplicaState } from './replica-state.ts';
 
-export function bootReplica(host: Host<Packet>, options: ReplicaOptions): Process<Packet> {
+export function bootReplica(host: Host<RaftChatPacket>, options: ReplicaOptions): Process<RaftChatPacket> {
   let replica: Replica | undefined;
   let isStopped = false;
   /** Operations that came during recovery. */
@@ -48,7 +48,7 @@ export function bootReplica(host: Host<Packet>, options: ReplicaOptions): Proces
 class Replica {
   readonly #replica: ReplicaState;
   readonly #operator: OperatorCommands;
-  #role: Role;
+  #role: ReplicaRole;
 
   constructor(replica: ReplicaState) {
     this.#replica = replica;
@@ -62,7 +62,7 @@ class Replica {
     this.#become(() => this.#newFollower());
   }
 
-  receive(from: NodeId, packet: Packet): void {
+  receive(from: NodeId, packet: RaftChatPacket): void {
     // Ignores packets of another Raft group, such as a shard that ran on these nodes before.
     if ('group' in packet && packet.group !== this.#replica.options.group) return;
     switch (packet.kind) {
@@ -188,7 +188,7 @@ class Replica {
     this.#become(() => this.#newFollower(delayUs));
   }
 
-  #become(role: () => Role): void {
+  #become(role: () => ReplicaRole): void {
     this.#role.stop();
     this.#role = role();
   }

@@ -24,11 +24,11 @@ import type { Configuration } from './configuration.ts';
 const joinOrLeave = { room: text, request: text };
 const requests = { message: { room: text, bytes: byteView }, join: joinOrLeave, leave: joinOrLeave };
 /** A client's request. The log applies each once. */
-export type Request = VariantsOf<typeof requests>;
+export type ClientRequest = VariantsOf<typeof requests>;
 export const requestFormat = variants(requests);
 
 /** The client process that sent a request, and the request's number in its session. */
-export interface Sender {
+export interface RequestSender {
   readonly client: NodeId;
   /** Random, below 2^31. */
   readonly nonce: number;
@@ -41,7 +41,7 @@ export interface Sender {
 }
 
 /** Handwritten for speed: every message has a sender. */
-export const senderFormat: Format<Sender> = {
+export const senderFormat: Format<RequestSender> = {
   write(writer, { client, nonce, session, number, digest }) {
     writer.u32(client).u32(nonce).u53(session).u53(number).u32(digest);
   },
@@ -90,7 +90,7 @@ export type EntryBody = VariantsOf<typeof bodies>;
 const bodyFormat = variants(bodies);
 
 /** Invariant: indexes are consecutive from 1, and terms never decrease. */
-export interface Entry {
+export interface LogEntry {
   readonly index: number;
   readonly term: number;
   readonly body: EntryBody;
@@ -98,20 +98,20 @@ export interface Entry {
   readonly frame: Uint8Array;
 }
 
-export function makeEntry(index: number, term: number, body: EntryBody): Entry {
+export function makeEntry(index: number, term: number, body: EntryBody): LogEntry {
   const writer = new ByteWriter(128).u53(index).u53(term);
   bodyFormat.write(writer, body);
   return { index, term, body, frame: writeFrame(writer.view) };
 }
 
 /** The entry at `offset`; undefined if its bytes are incomplete or damaged. The entry shares memory with `bytes`. */
-export function readEntry(bytes: Uint8Array, offset: number): Entry | undefined {
+export function readEntry(bytes: Uint8Array, offset: number): LogEntry | undefined {
   const end = endOfFrame(bytes, offset);
   return end === undefined ? undefined : decodeEntry(bytes, offset, end);
 }
 
 /** The entry in a frame whose checksum is known to be right. */
-export function decodeEntry(bytes: Uint8Array, offset: number, end: number): Entry | undefined {
+export function decodeEntry(bytes: Uint8Array, offset: number, end: number): LogEntry | undefined {
   const frame = bytes.subarray(offset, end);
   const reader = new ByteReader(frame, frameOverheadBytes);
   const index = reader.u53();
@@ -121,13 +121,15 @@ export function decodeEntry(bytes: Uint8Array, offset: number, end: number): Ent
 }
 
 /** The message in an entry, with its sender. */
-export function messageOfEntry(body: EntryBody): { room: RoomId; sender: Sender; bytes: Uint8Array } | undefined {
+export function messageOfEntry(
+  body: EntryBody,
+): { room: RoomId; sender: RequestSender; bytes: Uint8Array } | undefined {
   if (body.kind === 'receiveMessage') return body;
   if (body.kind !== 'request' || body.request.kind !== 'message') return undefined;
   return { room: body.request.room, sender: body.sender, bytes: body.request.bytes };
 }
 
-export function configurationOf({ body }: Entry): Configuration | undefined {
+export function configurationOf({ body }: LogEntry): Configuration | undefined {
   return body.kind === 'configuration' ? body.configuration : undefined;
 }
 

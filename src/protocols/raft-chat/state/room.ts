@@ -6,7 +6,7 @@
 
 import { ByteWriter, continueCrc32c } from '../../../contract/bytes/index.ts';
 import type { NodeId } from '../../../contract/index.ts';
-import { type Member, type Request, requestFormat } from './entry.ts';
+import { type ClientRequest, type Member, requestFormat } from './entry.ts';
 
 /** The membership of a client that is in the room from the start. */
 export const initialMember: Member = { joinNumber: 0, since: 0, request: '' };
@@ -96,7 +96,7 @@ export interface LastRequest {
   digest: number;
 }
 
-export interface Session extends LastRequest {
+export interface ClientSession extends LastRequest {
   readonly client: NodeId;
   /** Tells this process of the client from its earlier and later ones. */
   readonly nonce: number;
@@ -116,7 +116,7 @@ export class Sessions {
   #opened: number;
   #uses: number;
   /** Keyed by client and nonce, least recently used first. */
-  readonly #sessions = new Map<number, Session>();
+  readonly #sessions = new Map<number, ClientSession>();
   /** Keyed by session number, oldest first. */
   readonly #expiredSessions: Map<number, LastRequest>;
 
@@ -126,7 +126,7 @@ export class Sessions {
     {
       opened = 0,
       uses = 0,
-      sessions = [] as readonly Session[],
+      sessions = [] as readonly ClientSession[],
       expired = [] as readonly (readonly [number, LastRequest])[],
     } = {},
   ) {
@@ -158,11 +158,11 @@ export class Sessions {
     return session?.number === number ? session : this.#expiredSessions.get(number);
   }
 
-  [Symbol.iterator](): Iterator<Session> {
+  [Symbol.iterator](): Iterator<ClientSession> {
     return this.#sessions.values();
   }
 
-  find(client: NodeId, nonce: number): Session | undefined {
+  find(client: NodeId, nonce: number): ClientSession | undefined {
     return this.#sessions.get(sessionKey({ client, nonce }));
   }
 
@@ -170,7 +170,11 @@ export class Sessions {
    * Returns the process's session if its number is above `previousSession`, the last one that the process gave up;
    * otherwise opens one. `floor` is the position of the room's newest message.
    */
-  open({ client, nonce }: Pick<Session, 'client' | 'nonce'>, previousSession: number, floor: number): Session {
+  open(
+    { client, nonce }: Pick<ClientSession, 'client' | 'nonce'>,
+    previousSession: number,
+    floor: number,
+  ): ClientSession {
     const known = this.find(client, nonce);
     const isKnown = known !== undefined && known.number > previousSession;
     if (known !== undefined && !isKnown) this.#expire(known);
@@ -179,7 +183,7 @@ export class Sessions {
     return session;
   }
 
-  touch(session: Session): void {
+  touch(session: ClientSession): void {
     session.lastUse = ++this.#uses;
     const key = sessionKey(session);
     this.#sessions.delete(key);
@@ -190,7 +194,7 @@ export class Sessions {
     }
   }
 
-  #expire(session: Session): void {
+  #expire(session: ClientSession): void {
     this.#sessions.delete(sessionKey(session));
     this.#expiredSessions.set(session.number, { last: session.last, digest: session.digest });
     for (const number of this.#expiredSessions.keys()) {
@@ -201,7 +205,7 @@ export class Sessions {
 }
 
 /** Nonces are below 2^31, and there are fewer than 2^22 clients. */
-function sessionKey({ client, nonce }: Pick<Session, 'client' | 'nonce'>): number {
+function sessionKey({ client, nonce }: Pick<ClientSession, 'client' | 'nonce'>): number {
   return client * 0x8000_0000 + nonce;
 }
 
@@ -210,7 +214,7 @@ function sessionKey({ client, nonce }: Pick<Session, 'client' | 'nonce'>): numbe
  * the same number has a different one. The digest detects numbering bugs, not forgery. It is below 2^31, so that
  * JavaScript engines store it unboxed.
  */
-export function nextDigest(before: number, request: Request): number {
+export function nextDigest(before: number, request: ClientRequest): number {
   if (request.kind === 'message') return continueCrc32c(before, request.bytes) >>> 1;
   const writer = new ByteWriter();
   requestFormat.write(writer, request);
@@ -218,7 +222,7 @@ export function nextDigest(before: number, request: Request): number {
 }
 
 /** The digest before the first request, then the digest after each one. */
-export function runningDigests(before: number, requests: readonly Request[]): readonly number[] {
+export function runningDigests(before: number, requests: readonly ClientRequest[]): readonly number[] {
   const digests = [before];
   let digest = before;
   for (const request of requests) {

@@ -7,14 +7,14 @@ import { ByteReader, ByteWriter, messageOf } from '../../../contract/bytes/index
 import type { NodeId, Observer, RoomId } from '../../../contract/index.ts';
 import {
   type Change,
+  type ClientRequest,
   type Effect,
-  type Entry,
   type EntryBody,
+  type LogEntry,
   type MigrationBody,
   memberFormat,
-  type Request,
 } from './entry.ts';
-import { initialMember, Room, type RoomOptions, type Session, Sessions } from './room.ts';
+import { type ClientSession, initialMember, Room, type RoomOptions, Sessions } from './room.ts';
 import type { Rules } from './rules.ts';
 
 /** The rooms that exist before the first entry, with their initial members. */
@@ -67,7 +67,7 @@ export class State {
   }
 
   /** Applies the next entry, reports it to `observe`, and returns its effect. */
-  apply({ index, body }: Entry, observe: Observer): Effect | undefined {
+  apply({ index, body }: LogEntry, observe: Observer): Effect | undefined {
     if (index !== this.#applied + 1)
       throw new Error(`the next entry must have index ${this.#applied + 1}, not ${index}`);
     this.#applied = index;
@@ -140,7 +140,7 @@ export function initialState(options: StateOptions, initial: InitialMembers, app
   return new State(options, { applied, rooms, movedAway: [], movingIn: [], deletedRooms: [] });
 }
 
-function performRequest(room: Room, index: number, client: NodeId, request: Request, observe: Observer): Change {
+function performRequest(room: Room, index: number, client: NodeId, request: ClientRequest, observe: Observer): Change {
   const { head, members } = room;
   if (request.kind === 'message') {
     const { bytes } = request;
@@ -170,7 +170,7 @@ const sessionsFormat = record({
   opened: u53,
   uses: u53,
   sessions: list(
-    record<Session>({ client: u32, nonce: u32, floor: u53, number: u53, last: u53, digest: u32, lastUse: u53 }),
+    record<ClientSession>({ client: u32, nonce: u32, floor: u53, number: u53, last: u53, digest: u32, lastUse: u53 }),
   ),
   expired: list(pair(u53, record({ last: u53, digest: u32 }))),
 });

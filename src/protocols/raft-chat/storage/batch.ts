@@ -16,7 +16,7 @@ import {
   storedChecksum,
   writeFrame,
 } from '../../../contract/bytes/index.ts';
-import { decodeEntry, type Entry } from '../state/entry.ts';
+import { decodeEntry, type LogEntry } from '../state/entry.ts';
 import type { LogPosition } from '../state/rules.ts';
 
 export interface BatchHeader {
@@ -32,7 +32,7 @@ export interface BatchHeader {
 
 export interface Batch extends BatchHeader {
   /** Invariant: at least one, with consecutive indexes. */
-  readonly entries: readonly Entry[];
+  readonly entries: readonly LogEntry[];
   /** The byte after the frame. */
   readonly to: number;
   readonly checksum: number;
@@ -49,7 +49,7 @@ const headerBytes = 4 + 6 * 8;
 /** From a batch's `from` to its first entry. */
 export const batchOverheadBytes = frameOverheadBytes + headerBytes;
 
-export function writeBatch(head: BatchHeader, entries: readonly Entry[]): Uint8Array {
+export function writeBatch(head: BatchHeader, entries: readonly LogEntry[]): Uint8Array {
   const { segment, from, previousChecksum, previousTerm, damagedThrough } = head;
   const sizeBytes = entries.reduce((sum, { frame }) => sum + frame.length, headerBytes);
   const writer = new ByteWriter(sizeBytes).u53(segment).u53(from).u32(previousChecksum).u53(previousTerm);
@@ -69,7 +69,7 @@ export function readBatch(bytes: Uint8Array, segment: number, from: number): Bat
   const previousChecksum = reader.u32();
   const previousTerm = reader.u53();
   const damagedThrough = { term: reader.u53(), index: reader.u53() };
-  const entries: Entry[] = [];
+  const entries: LogEntry[] = [];
   let offset = from + batchOverheadBytes;
   for (let left = reader.u53(); left > 0; left--) {
     // The frame's checksum was right, so the entries' checksums need no check.

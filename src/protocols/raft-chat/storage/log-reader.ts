@@ -7,7 +7,7 @@
  */
 
 import { defined } from '../../../base/assert.ts';
-import type { Entry } from '../state/entry.ts';
+import type { LogEntry } from '../state/entry.ts';
 import { correctRules, type LogPosition, type Rules } from '../state/rules.ts';
 import { type Batch, findBatch, logStart, readBatch } from './batch.ts';
 
@@ -15,7 +15,7 @@ export interface LogReaderOptions<Item> {
   /** The last entry that the snapshot covers. */
   readonly base: LogPosition;
   /** An entry was added to the log. Its frame (encoded bytes) begins at byte `from` of the segment. */
-  readonly add: (entry: Entry, segment: number, from: number) => Item;
+  readonly add: (entry: LogEntry, segment: number, from: number) => Item;
   /** The log's last entry was truncated. */
   readonly remove?: (item: Item) => void;
   /** An option so that a mutant can replace the rule. Its argument says whether a valid batch follows the bad bytes. */

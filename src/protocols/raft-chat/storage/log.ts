@@ -7,7 +7,7 @@ import { defined } from '../../../base/assert.ts';
 import { storedChecksum } from '../../../contract/bytes/index.ts';
 import type { NodeId } from '../../../contract/index.ts';
 import { ConfigurationHistory } from '../state/configuration.ts';
-import { configurationOf, type Entry, type EntryBody, makeEntry, readEntry } from '../state/entry.ts';
+import { configurationOf, type EntryBody, type LogEntry, makeEntry, readEntry } from '../state/entry.ts';
 import type { LogPosition } from '../state/rules.ts';
 import { batchOverheadBytes, logStart, writeBatch } from './batch.ts';
 import {
@@ -135,12 +135,12 @@ export class Log {
   }
 
   /** The entries after `after`, up to `upTo`; undefined if some are not in memory. */
-  cachedEntries(after: number, upTo: number): readonly Entry[] | undefined {
+  cachedEntries(after: number, upTo: number): readonly LogEntry[] | undefined {
     return after < Math.min(upTo, this.#evictedThrough) ? undefined : this.slice(after, upTo);
   }
 
   /** Like `cachedEntries`, for entries that are known to be in memory: all that are not applied yet. */
-  slice(after: number, upTo: number): readonly Entry[] {
+  slice(after: number, upTo: number): readonly LogEntry[] {
     const { index: base } = this.base;
     return this.#entries.slice(after - base, Math.max(after, upTo) - base).map(({ entry }, nth) => {
       if (entry === undefined) throw new Error(`entry ${after + nth + 1} is not in memory`);
@@ -152,12 +152,12 @@ export class Log {
    * Reads the entries at these ascending indexes; at once if all are in memory. Calls `then` with undefined if
    * the disk fails or an entry is not in the log any more.
    */
-  read(indexes: readonly number[], then: (entries: readonly Entry[] | undefined) => void): void {
+  read(indexes: readonly number[], then: (entries: readonly LogEntry[] | undefined) => void): void {
     const found = indexes.map((index) => this.#findEntry(index));
     const entries = found.map((each) => each?.entry);
     const evicted = [...indexes.entries()].filter(([nth]) => entries[nth] === undefined);
     if (evicted.length === 0) {
-      then(entries as readonly Entry[]);
+      then(entries as readonly LogEntry[]);
       return;
     }
     const ranges = evicted.map(([nth]) => found[nth]?.range);
@@ -172,7 +172,7 @@ export class Log {
       const wrong = evicted.find(
         ([nth, index]) => entries[nth]?.index !== index || entries[nth]?.term !== found[nth]?.term,
       );
-      if (wrong === undefined) then(entries as readonly Entry[]);
+      if (wrong === undefined) then(entries as readonly LogEntry[]);
       else if (evicted.some(([, index], rangeIndex) => this.#findEntry(index)?.range !== ranges[rangeIndex]))
         this.read(indexes, then);
       else {
@@ -184,7 +184,7 @@ export class Log {
   }
 
   /** Appends in memory; `flush` makes it durable. */
-  append(entry: Entry): void {
+  append(entry: LogEntry): void {
     if (entry.index !== this.last + 1)
       throw new Error(`the next entry must have index ${this.last + 1}, not ${entry.index}`);
     this.#options.rules.assert(entry.term >= this.lastPosition.term, 'terms in the log never decrease');
@@ -362,7 +362,7 @@ class Segments {
    * of the entries.
    */
   append(
-    entries: readonly Entry[],
+    entries: readonly LogEntry[],
     previousTerm: number,
     damagedThrough: LogPosition,
     onDurable: () => void,

@@ -50,7 +50,7 @@ export function initialFiles(): ReadonlyMap<string, Uint8Array> {
   ]);
 }
 
-export type RecoveryOptions = DiskOptions & Pick<LogOptions, 'segmentBytes' | 'cache' | 'voters'>;
+export type StorageRecoveryOptions = DiskOptions & Pick<LogOptions, 'segmentBytes' | 'cache' | 'voters'>;
 
 export interface RecoveredReplica {
   readonly hardState: HardState;
@@ -61,18 +61,18 @@ export interface RecoveredReplica {
 }
 
 /** Calls `done` when everything is durable; never if the disk fails. */
-export function recover(options: RecoveryOptions, done: (recovered: RecoveredReplica) => void): void {
+export function recover(options: StorageRecoveryOptions, done: (recovered: RecoveredReplica) => void): void {
   new Recovery(options, done).begin();
 }
 
 /** The steps of recovery, in order. */
 class Recovery {
-  readonly #options: RecoveryOptions;
+  readonly #options: StorageRecoveryOptions;
   readonly #onRecovered: (recovered: RecoveredReplica) => void;
   #files: readonly string[] = [];
   #snapshot: Snapshot | undefined;
 
-  constructor(options: RecoveryOptions, done: (recovered: RecoveredReplica) => void) {
+  constructor(options: StorageRecoveryOptions, done: (recovered: RecoveredReplica) => void) {
     this.#options = options;
     this.#onRecovered = done;
   }

@@ -6,7 +6,7 @@
 import { list, record, u53 } from '../../../contract/bytes/format.ts';
 import { ByteReader, ByteWriter, continueCrc32c, readFrame, writeFrame } from '../../../contract/bytes/index.ts';
 import type { LoggedConfiguration } from '../state/configuration.ts';
-import { configurationFields, type Entry, readEntry } from '../state/entry.ts';
+import { configurationFields, type LogEntry, readEntry } from '../state/entry.ts';
 import type { LogPosition } from '../state/rules.ts';
 import { logStart } from './batch.ts';
 import { type DiskOptions, type FileRange, readWholeFile, removeFiles, snapshotFile, unlessFailed } from './files.ts';
@@ -29,7 +29,7 @@ export interface Snapshot extends SnapshotHeader {
   /** The serialized state machine. */
   readonly stateBytes: Uint8Array;
   /** Ascending, with the byte at which each frame begins. */
-  readonly entries: readonly { readonly entry: Entry; readonly from: number }[];
+  readonly entries: readonly { readonly entry: LogEntry; readonly from: number }[];
 }
 
 /** The term of a covered entry; 0 at index 0. */
@@ -75,7 +75,7 @@ export function readSnapshot(bytes: Uint8Array): Snapshot | undefined {
   const reader = new ByteReader(head.payload);
   const { base, count, terms, configurations } = headerFormat.read(reader);
   if (!reader.atEnd) return undefined;
-  const entries: { readonly entry: Entry; readonly from: number }[] = [];
+  const entries: { readonly entry: LogEntry; readonly from: number }[] = [];
   let from = stateFrame.next;
   let checksum = extendChecksum(extendChecksum(0, bytes), bytes, head.next);
   while (entries.length < count) {
@@ -94,7 +94,7 @@ export function readSnapshot(bytes: Uint8Array): Snapshot | undefined {
 export interface StoredEntry {
   readonly term: number;
   /** Undefined if it is only on disk. */
-  entry: Entry | undefined;
+  entry: LogEntry | undefined;
   /** Undefined until it is durable. */
   range: FileRange | undefined;
 }

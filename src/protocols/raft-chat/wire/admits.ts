@@ -1,8 +1,8 @@
 /** Authorizes packets from clients. The servers trust every packet that passes this check. */
 import type { ClientRights } from '../../../contract/index.ts';
-import type { Packet } from './packets.ts';
+import type { RaftChatPacket } from './packets.ts';
 
-export function admits(packet: Packet, { id, mayUseRoom, maySend }: ClientRights): boolean {
+export function admits(packet: RaftChatPacket, { id, mayUseRoom, maySend }: ClientRights): boolean {
   // Replicas key state by client * 2^31 + nonce. A larger nonce would give another client's key.
   if ('nonce' in packet && packet.nonce >= 2 ** 31) return false;
   switch (packet.kind) {

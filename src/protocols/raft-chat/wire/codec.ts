@@ -4,12 +4,12 @@
  */
 import { framed } from '../../../contract/bytes/format.ts';
 import type { Codec } from '../../../contract/index.ts';
-import { type Packet, packetFormat } from './packets.ts';
+import { packetFormat, type RaftChatPacket } from './packets.ts';
 
-export const codec: Codec<Packet> = { ...framed(packetFormat), key: packetKey };
+export const codec: Codec<RaftChatPacket> = { ...framed(packetFormat), key: packetKey };
 
 /** Distinguishes a packet from others of its kind. */
-function packetKey(packet: Packet): string | undefined {
+function packetKey(packet: RaftChatPacket): string | undefined {
   switch (packet.kind) {
     case 'requestVote':
     case 'requestVoteResponse':

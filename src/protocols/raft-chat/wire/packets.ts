@@ -21,10 +21,10 @@ import {
 } from '../../../contract/bytes/format.ts';
 import { messageOf } from '../../../contract/bytes/index.ts';
 import type { Message } from '../../../contract/index.ts';
-import { type Entry, effectFormat, memberFormat, readEntry, requestFormat, senderFormat } from '../state/entry.ts';
+import { effectFormat, type LogEntry, memberFormat, readEntry, requestFormat, senderFormat } from '../state/entry.ts';
 
 /** A log entry. An invalid one, such as one with a wrong checksum, makes the whole packet invalid. */
-const entry = validating<Entry>(
+const entry = validating<LogEntry>(
   (writer, { frame: encoded }) => writer.bytes(encoded),
   (reader) => readEntry(reader.bytes(), 0),
 );
@@ -266,22 +266,22 @@ const directPackets = {
   },
 };
 
-export type Packet =
+export type RaftChatPacket =
   | VariantsOf<typeof directPackets>
   /** Follower to leader: a packet that `origin` sent to the follower. */
-  | { readonly kind: 'relay'; readonly group: number; readonly origin: number; readonly packet: Packet };
+  | { readonly kind: 'relay'; readonly group: number; readonly origin: number; readonly packet: RaftChatPacket };
 
 /** A relay holds no relay, so no input makes the reader recurse. */
-const relayed = variants(directPackets) as Format<Packet>;
+const relayed = variants(directPackets) as Format<RaftChatPacket>;
 
-export const packetFormat: Format<Packet> = variants({
+export const packetFormat: Format<RaftChatPacket> = variants({
   ...directPackets,
   relay: { group: u53, origin: u32, packet: relayed },
 });
 
-export type PacketOf<Kind extends Packet['kind']> = Extract<Packet, { kind: Kind }>;
+export type PacketOf<Kind extends RaftChatPacket['kind']> = Extract<RaftChatPacket, { kind: Kind }>;
 
-const leaderKinds: ReadonlySet<Packet['kind']> = new Set([
+const leaderKinds: ReadonlySet<RaftChatPacket['kind']> = new Set([
   'subscribe',
   'openSession',
   'submit',
@@ -295,6 +295,6 @@ const leaderKinds: ReadonlySet<Packet['kind']> = new Set([
 ]);
 
 /** Whether the packet is for a shard's leader, and comes from outside the shard. */
-export function isForLeader({ kind }: Packet): boolean {
+export function isForLeader({ kind }: RaftChatPacket): boolean {
   return leaderKinds.has(kind);
 }

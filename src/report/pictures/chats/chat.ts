@@ -8,7 +8,7 @@ import { formatCount } from '../../format.ts';
 /** The longest text of a bubble, in UTF-16 code units. `play` accepts no longer text, so it shows each as typed. */
 export const maxTextLength = 200;
 
-export interface ChatMessage {
+export interface PicturedMessage {
   readonly id: string;
   readonly text: string;
   /** A list shows the message, but as unconfirmed. */
@@ -17,8 +17,8 @@ export interface ChatMessage {
 
 /** `event` has the numbering of a finding's `event`. A recorded log may have no times. */
 export type ChatEvent = { readonly event: number; readonly atUs?: number | undefined } & (
-  | { readonly kind: 'sent'; readonly room: string; readonly message: ChatMessage }
-  | { readonly kind: 'delivered'; readonly room: string; readonly message: ChatMessage; readonly position: number }
+  | { readonly kind: 'sent'; readonly room: string; readonly message: PicturedMessage }
+  | { readonly kind: 'delivered'; readonly room: string; readonly message: PicturedMessage; readonly position: number }
   | { readonly kind: 'outcome'; readonly room: string; readonly id: string; readonly outcome: string }
   | ({ readonly kind: 'listed'; readonly keptAbove: number; readonly keptBelow: number } & Messages)
   | ({ readonly kind: 'read'; readonly from: number } & Messages)
@@ -27,7 +27,7 @@ export type ChatEvent = { readonly event: number; readonly atUs?: number | undef
 
 interface Messages {
   readonly room: string;
-  readonly messages: readonly ChatMessage[];
+  readonly messages: readonly PicturedMessage[];
 }
 
 export interface Chat {
@@ -39,7 +39,7 @@ export interface Chat {
   readonly bubbles: readonly Bubble[];
 }
 
-export interface Bubble extends ChatMessage {
+export interface Bubble extends PicturedMessage {
   /** `sent`: the client has sent the message, and has not got it back. A `note` is no message, and has no id. */
   readonly kind: 'delivered' | 'sent' | 'missing' | 'note';
   readonly event: number;
@@ -60,7 +60,7 @@ export interface ChatFinding extends Pick<Violation, 'event'> {
   readonly kind: Violation['kind'];
   readonly related: Violation['related'];
   readonly position: Violation['position'];
-  readonly message: ChatMessage;
+  readonly message: PicturedMessage;
   /** Whether the checker says that this client has the problem. Other clients are shown for comparison. */
   readonly isAffected: boolean;
   readonly sentEvent: number;

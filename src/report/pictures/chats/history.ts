@@ -1,19 +1,19 @@
 /** The reports of all clients, from a trace, a recorded log or a scene of `play`. This file also runs in the browser. */
 import type { NodeId, Violation } from '../../../contract/index.ts';
-import type { ChatEvent, ChatFinding, ChatMessage } from './chat.ts';
+import type { ChatEvent, ChatFinding, PicturedMessage } from './chat.ts';
 
 export interface ChatHistory {
   isClient(node: NodeId): boolean;
   eventsOf(node: NodeId): readonly ChatEvent[];
   /** The clients that have got the message. */
   receiversOf(id: string): readonly NodeId[];
-  sendOf(id: string): Send | undefined;
+  sendOf(id: string): SentMessage | undefined;
 }
 
-export interface Send {
+export interface SentMessage {
   readonly sender: NodeId;
   readonly event: number;
-  readonly message: ChatMessage;
+  readonly message: PicturedMessage;
 }
 
 /** Returns the clients that have the problem, and the finding as each client's window needs it. */

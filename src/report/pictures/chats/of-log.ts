@@ -3,7 +3,7 @@
 import { shorten } from '../../../base/cut.ts';
 import type { NodeId, Violation } from '../../../contract/index.ts';
 import type { Recording } from '../../../run/logs/recording.ts';
-import type { ChatEvent, ChatMessage } from './chat.ts';
+import type { ChatEvent, PicturedMessage } from './chat.ts';
 import { type FindingChats, findingChatsOf, type RecordedHistory } from './finding-chats.ts';
 
 export function chatsOfLog(recording: Recording, finding: Violation): FindingChats | undefined {
@@ -68,7 +68,7 @@ function* eventsAt(recording: Recording, node: NodeId): Iterable<ChatEvent> {
   }
 }
 
-function itemsAt(recording: Recording, seq: number): readonly ChatMessage[] {
+function itemsAt(recording: Recording, seq: number): readonly PicturedMessage[] {
   return recording.detailsOf<'listed'>(seq).messages.map((item) => {
     const { message, body, pending } = typeof item === 'object' ? item : { message: item };
     return { isPending: pending, ...messageOf(String(message), body) };
@@ -77,6 +77,6 @@ function itemsAt(recording: Recording, seq: number): readonly ChatMessage[] {
 
 const maxShownLength = 200;
 
-function messageOf(id: string, body = ''): ChatMessage {
+function messageOf(id: string, body = ''): PicturedMessage {
   return { id, text: shorten(body, maxShownLength) };
 }

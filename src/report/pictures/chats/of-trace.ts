@@ -7,7 +7,7 @@ import type { Finding } from '../../../judge/index.ts';
 import type { Trace } from '../../../run/index.ts';
 import { isGeneratedBody } from '../../../run/workload/body.ts';
 import { broadcastOf, eventKinds, isObservation, operationOf, type TraceEntry } from '../../../simulator/index.ts';
-import { type ChatEvent, type ChatMessage, maxTextLength } from './chat.ts';
+import { type ChatEvent, maxTextLength, type PicturedMessage } from './chat.ts';
 import { type FindingChats, findingChatsOf, type RecordedHistory } from './finding-chats.ts';
 
 /** `events` is the length of the whole run. */
@@ -92,7 +92,7 @@ const maxGeneratedLength = 12;
 const decoder = new TextDecoder();
 
 /** The content of a message begins with its id and a space, unless it is altered. */
-function messageOf({ id, bytes }: Message): ChatMessage {
+function messageOf({ id, bytes }: Message): PicturedMessage {
   // A code unit takes at most three bytes, so `shorten` removes the character that this may split.
   const content = decoder.decode(bytes.subarray(0, 4 * (id.length + maxTextLength)));
   const text = content.startsWith(id) ? content.slice(id.length).replace(/^ /, '') : content;

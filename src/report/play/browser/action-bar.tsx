@@ -3,7 +3,7 @@ import type { ComponentChildren } from 'preact';
 import { useState } from 'preact/hooks';
 import { maxTextLength } from '../../pictures/chats/chat.ts';
 import { formatTime } from '../../pictures/diagram-data.ts';
-import { type Frame, hasOutage, type Selection } from './frame.ts';
+import { hasOutage, type PlaybackFrame, type Selection } from './frame.ts';
 import {
   describeFlight,
   type Frames,
@@ -53,7 +53,7 @@ export function ActionBar({
   );
 }
 
-function hintOf(frame: Frame, nodes: readonly string[], hasPacket: boolean): string {
+function hintOf(frame: PlaybackFrame, nodes: readonly string[], hasPacket: boolean): string {
   const { links, failures } = frame.scene.model;
   if (hasPacket)
     return links === 'fair-loss' ? '' : `Packets cannot be dropped, because the fault model has ${links} links.`;
@@ -78,7 +78,7 @@ function OfferButton({ offer, isBusy, onAct }: BarProps & { readonly offer: Offe
   );
 }
 
-function SendForm({ frame, ...bar }: BarProps & { readonly frame: Frame }) {
+function SendForm({ frame, ...bar }: BarProps & { readonly frame: PlaybackFrame }) {
   const [text, setText] = useState('');
   const [chosen, choose] = useState(0);
   const senders = frame.scene.nodes.flatMap(({ name, rooms }) =>

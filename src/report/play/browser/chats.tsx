@@ -8,12 +8,12 @@ import { chatMarkup } from '../../pictures/chats/window.ts';
 import { markup } from '../../pictures/markup.ts';
 import { hasHappened, type SceneNode } from '../scene.ts';
 import { Embedded } from './embedded.tsx';
-import { type Frame, hasOutage } from './frame.ts';
+import { hasOutage, type PlaybackFrame } from './frame.ts';
 import { screenColumnsOf } from './network.tsx';
 
 const maxBubbles = 50;
 
-export function Chats({ frame }: { readonly frame: Frame }) {
+export function Chats({ frame }: { readonly frame: PlaybackFrame }) {
   const { scene, event } = frame;
   const isMarked = (each: Violation) => each.messageId !== undefined && hasHappened(each, frame);
   const findings = [...scene.findings, ...scene.sightings].filter(isMarked);

@@ -11,7 +11,7 @@ import { type ChartData, chartOf } from '../../pictures/chart.ts';
 import type { Action } from '../actions.ts';
 import type { FaultSwitch } from '../scene.ts';
 import { Embedded } from './embedded.tsx';
-import type { Frame } from './frame.ts';
+import type { PlaybackFrame } from './frame.ts';
 import type { Playback } from './playback.ts';
 import type { RunState } from './runs.ts';
 import { Timeline } from './timeline.tsx';
@@ -84,7 +84,7 @@ export function RunChart({ chart }: { readonly chart: ChartData }) {
   );
 }
 
-export function Details({ frame, seek }: Pick<Playback, 'seek'> & { readonly frame: Frame }) {
+export function Details({ frame, seek }: Pick<Playback, 'seek'> & { readonly frame: PlaybackFrame }) {
   const { diagram } = frame.scene;
   const [showsAll, setShowsAll] = useState(false);
   const shown = useMemo(() => indicesOf(diagram, (row) => showsAll || isNotable(row)), [diagram, showsAll]);

@@ -1,22 +1,22 @@
 /** Computes the state of a run at the playback cursor: the packets in flight, the active faults and the leaders. */
 import { itemAt } from '../../../base/lists.ts';
 import { hueOf } from '../../pictures/chats/window.ts';
-import { type Flight, hasHappened, type Instant, type Outage, type Scene } from '../scene.ts';
+import { type Flight, hasHappened, type Instant, type Scene, type SceneOutage } from '../scene.ts';
 
 /**
  * The playback position. `atUs` is the virtual time, which is the same for all runs on the page. If several events of a
  * run happen at that time, `step` selects the diagram row of one of them; the default is the last.
  */
-export interface Cursor {
+export interface Playhead {
   readonly atUs: number;
   readonly step?: { readonly diagram: Scene['diagram']; readonly row: number };
 }
 
-export interface Frame extends Instant {
+export interface PlaybackFrame extends Instant {
   readonly scene: Scene;
   readonly row: number;
   readonly flights: readonly Flight[];
-  readonly outages: readonly Outage[];
+  readonly outages: readonly SceneOutage[];
 }
 
 /** The user's selection. Nodes are selected by name in all runs, while a selected packet belongs to one run. */
@@ -25,7 +25,7 @@ export interface Selection {
   readonly flight?: Flight;
 }
 
-export function frameOf(scene: Scene, { atUs, step }: Cursor): Frame {
+export function frameOf(scene: Scene, { atUs, step }: Playhead): PlaybackFrame {
   const { rows } = scene.diagram;
   const isStep = step?.diagram === scene.diagram;
   const row = isStep ? step.row : rows.findLastIndex((each) => each.atUs <= atUs);
@@ -40,7 +40,7 @@ export function frameOf(scene: Scene, { atUs, step }: Cursor): Frame {
   };
 }
 
-export function hasOutage({ outages }: Frame, node: string, kind: Outage['kind']): boolean {
+export function hasOutage({ outages }: PlaybackFrame, node: string, kind: SceneOutage['kind']): boolean {
   return outages.some((outage) => outage.kind === kind && outage.nodes.includes(node));
 }
 
@@ -48,7 +48,7 @@ export function hasOutage({ outages }: Frame, node: string, kind: Outage['kind']
  * Protocols do not report when a leader steps down. So a node counts as leader until it crashes, or until its shard
  * elects a leader in a later epoch.
  */
-export function isLeader(frame: Frame, node: string): boolean {
+export function isLeader(frame: PlaybackFrame, node: string): boolean {
   const elections = frame.scene.elections.filter((election) => hasHappened(election, frame));
   const own = elections.findLast((election) => election.node === node);
   if (own === undefined || elections.some(({ shard, epoch }) => shard === own.shard && epoch > own.epoch)) return false;

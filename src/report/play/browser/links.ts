@@ -1,13 +1,13 @@
 /** Chooses the links to draw at the cursor. All other links stay hidden, because together they would be a tangle. */
 import { type Flight, hasHappened, type Scene } from '../scene.ts';
-import type { Frame, Selection } from './frame.ts';
+import type { PlaybackFrame, Selection } from './frame.ts';
 
-export interface Link {
+export interface NetworkLink {
   readonly from: string;
   readonly to: string;
 }
 
-export interface BusyLink extends Link {
+export interface BusyLink extends NetworkLink {
   readonly messageId: string;
   readonly isSelected: boolean;
   /** Whether the link has lost the message in this direction, and has carried no other packet with it. */
@@ -17,18 +17,22 @@ export interface BusyLink extends Link {
 }
 
 /** Equal for both directions. */
-export function keyOf({ from, to }: Link): string {
+export function keyOf({ from, to }: NetworkLink): string {
   return [from, to].sort().join(' ');
 }
 
 /** The links that the selected message has taken so far, and those that carried any message within `fadeUs`. */
-export function busyLinksOf(frame: Frame, { flight: selected }: Selection, fadeUs: number): readonly BusyLink[] {
+export function busyLinksOf(
+  frame: PlaybackFrame,
+  { flight: selected }: Selection,
+  fadeUs: number,
+): readonly BusyLink[] {
   const [selectedId] = selected?.messageIds ?? [];
   // A line for the answer to a read would run into a client whose window lacks the message.
   const isDrawn = (flight: Flight) => !flight.answersRead || frame.atUs < flight.endUs;
   const flights = frame.scene.flights.filter((flight) => hasHappened(flight, frame) && isDrawn(flight));
   const hasFailed = ({ isLost, fate, endUs }: Flight) => isLost && (fate === 'dropped' || endUs <= frame.atUs);
-  const hopOf = ({ from, to }: Link, messageId: string) => `${from} ${to} ${messageId}`;
+  const hopOf = ({ from, to }: NetworkLink, messageId: string) => `${from} ${to} ${messageId}`;
   const carriers = flights.filter((flight) => !hasFailed(flight));
   const carried = new Set(carriers.flatMap(({ packet, messageIds }) => messageIds.map((id) => hopOf(packet, id))));
   const linkOf = (flight: Flight): BusyLink | [] => {
@@ -53,7 +57,7 @@ export function usedLinksOf({ flights }: Scene): ReadonlySet<string> {
 }
 
 /** The links with a fault. Of each fault, only the links in use are drawn, unless it affects none of those. */
-export function faultyLinksOf({ outages }: Frame, used: ReadonlySet<string>): readonly Link[] {
+export function faultyLinksOf({ outages }: PlaybackFrame, used: ReadonlySet<string>): readonly NetworkLink[] {
   const links = outages.flatMap(({ nodes, receivers }) => {
     const affected = nodes.flatMap((from) => receivers.flatMap((to) => (to === from ? [] : { from, to })));
     const inUse = affected.filter((link) => used.has(keyOf(link)));
@@ -62,6 +66,6 @@ export function faultyLinksOf({ outages }: Frame, used: ReadonlySet<string>): re
   return lastOfEachLink(links);
 }
 
-function lastOfEachLink<Item extends Link>(links: readonly Item[]): readonly Item[] {
+function lastOfEachLink<Item extends NetworkLink>(links: readonly Item[]): readonly Item[] {
   return [...new Map(links.map((link) => [keyOf(link), link])).values()];
 }

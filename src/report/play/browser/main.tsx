@@ -7,11 +7,11 @@ import { useLayoutEffect, useState } from 'preact/hooks';
 import { itemAt } from '../../../base/lists.ts';
 import { unpack } from '../../pictures/browser/unpack.ts';
 import { type Action, fragmentOf, maxActions, readFragment } from '../actions.ts';
-import { decodeInfinity, type PageData, type Setup } from '../scene.ts';
+import { decodeInfinity, type MenuEntry, type PageData } from '../scene.ts';
 import { Player } from './player.tsx';
 
 interface PageState {
-  readonly setup: Setup;
+  readonly setup: MenuEntry;
   readonly actions: readonly Action[];
   readonly problem?: string;
 }

@@ -3,16 +3,16 @@ import { useLayoutEffect, useMemo, useRef, useState } from 'preact/hooks';
 import { defined } from '../../../base/assert.ts';
 import { itemAt } from '../../../base/lists.ts';
 import { groupOf } from '../../../contract/groups.ts';
-import { evenRowLength, Layout, type Point, type Route, stopAt } from '../layout.ts';
+import { evenRowLength, type Point, type Route, SceneLayout, stopAt } from '../layout.ts';
 import type { Flight, Scene, SceneNode } from '../scene.ts';
 import { tierOrderOf } from '../tiers.ts';
-import { colorOf, type Frame, hasOutage, isLeader, type Selection } from './frame.ts';
+import { colorOf, hasOutage, isLeader, type PlaybackFrame, type Selection } from './frame.ts';
 import { busyLinksOf, faultyLinksOf, keyOf, usedLinksOf } from './links.ts';
 import { describeFlight } from './offers.ts';
 import { medianLatencyUs, reducedMotion } from './playback.ts';
 
 export interface NetworkProps {
-  readonly frame: Frame;
+  readonly frame: PlaybackFrame;
   readonly selection: Selection;
   onSelect(selection: Selection): void;
 }
@@ -36,7 +36,7 @@ export function Network(props: NetworkProps) {
   const order = useMemo(() => tierOrderOf(scene), []);
   const layout = useMemo(() => {
     const namesOf = (tier: string) => scene.nodes.filter((node) => groupOf(node) === tier).map(({ name }) => name);
-    return width > 0 ? new Layout(order.map(namesOf), width) : undefined;
+    return width > 0 ? new SceneLayout(order.map(namesOf), width) : undefined;
   }, [scene.nodes, width]);
   return (
     <div ref={element} class="network" style={{ height: `${layout?.height ?? 0}px` }}>
@@ -45,7 +45,7 @@ export function Network(props: NetworkProps) {
   );
 }
 
-type DrawingProps = NetworkProps & { readonly layout: Layout };
+type DrawingProps = NetworkProps & { readonly layout: SceneLayout };
 
 function Drawing(props: DrawingProps) {
   const { frame, selection, onSelect, layout } = props;
@@ -144,7 +144,7 @@ function NodeButton({ node, frame, layout, selection, onSelect }: DrawingProps &
   );
 }
 
-function statusOf(frame: Frame, node: string): string | undefined {
+function statusOf(frame: PlaybackFrame, node: string): string | undefined {
   if (hasOutage(frame, node, 'down')) return 'down';
   if (isLeader(frame, node)) return 'leader';
   return hasOutage(frame, node, 'slow') ? 'impaired' : undefined;

@@ -1,8 +1,8 @@
 /** The actions that the user can take at the cursor. An action on nodes applies to each run that has them. */
 import { formatTime } from '../../pictures/diagram-data.ts';
-import type { Action, Edit } from '../actions.ts';
-import type { Flight, Outage } from '../scene.ts';
-import { type Frame, hasOutage } from './frame.ts';
+import type { Action, PlayEdit } from '../actions.ts';
+import type { Flight, SceneOutage } from '../scene.ts';
+import { hasOutage, type PlaybackFrame } from './frame.ts';
 
 export interface Offer {
   readonly name: string;
@@ -14,13 +14,13 @@ export interface Offer {
 }
 
 /** One frame per run. An element is undefined while its run has no result to draw. */
-export type Frames = readonly (Frame | undefined)[];
+export type Frames = readonly (PlaybackFrame | undefined)[];
 
 const delayUs = 600_000;
 /** The shortest partition that a scenario allows. */
 const minPartitionUs = 1_000;
 
-export function isBeforeHeal({ atUs, scene }: Frame): boolean {
+export function isBeforeHeal({ atUs, scene }: PlaybackFrame): boolean {
   return atUs + 1 < scene.healUs;
 }
 
@@ -28,7 +28,7 @@ export function isBeforeHeal({ atUs, scene }: Frame): boolean {
 function offerOf(
   frames: Frames,
   { name, help, label }: { readonly name: string; readonly help: string; readonly label: string },
-  editsOf: (frame: Frame, atUs: number) => Edit[],
+  editsOf: (frame: PlaybackFrame, atUs: number) => PlayEdit[],
 ): Offer {
   const atUs = (frames.find((frame) => frame !== undefined)?.atUs ?? 0) + 1;
   const edits = frames.map((frame) => (frame && isBeforeHeal(frame) ? editsOf(frame, atUs) : []));
@@ -48,12 +48,13 @@ export function nodeOffers(frames: Frames, selected: readonly string[]): readonl
     help,
     label: `${verb} ${selected.join(', ')}`,
   });
-  const nodesIn = ({ scene }: Frame) => selected.filter((node) => scene.nodes.some(({ name }) => name === node));
-  const stop = (kind: 'crash' | 'power-loss') => (frame: Frame, atUs: number) => {
+  const nodesIn = ({ scene }: PlaybackFrame) =>
+    selected.filter((node) => scene.nodes.some(({ name }) => name === node));
+  const stop = (kind: 'crash' | 'power-loss') => (frame: PlaybackFrame, atUs: number) => {
     const nodes = nodesIn(frame).filter((node) => mayCrash(frame, node) && !hasOutage(frame, node, 'down'));
     return nodes.length === 0 ? [] : [{ kind, atUs, nodes }];
   };
-  const split = (frame: Frame, atUs: number): Edit[] => {
+  const split = (frame: PlaybackFrame, atUs: number): PlayEdit[] => {
     const nodes = nodesIn(frame);
     const hasTwoSides = nodes.length > 0 && nodes.length < frame.scene.nodes.length;
     return hasTwoSides && atUs + minPartitionUs <= frame.scene.healUs ? [{ kind: 'partition', atUs, nodes }] : [];
@@ -80,15 +81,15 @@ export function nodeOffers(frames: Frames, selected: readonly string[]): readonl
   ];
 }
 
-function mayCrash({ scene }: Frame, node: string): boolean {
+function mayCrash({ scene }: PlaybackFrame, node: string): boolean {
   return !scene.nodes.some(({ name, isReliable }) => name === node && isReliable);
 }
 
-function end(isChosen: (outage: Outage) => boolean) {
-  return ({ outages }: Frame, nowUs: number) =>
+function end(isChosen: (outage: SceneOutage) => boolean) {
+  return ({ outages }: PlaybackFrame, nowUs: number) =>
     outages
       .filter(isChosen)
-      .flatMap(({ duration, atUs }): Edit[] =>
+      .flatMap(({ duration, atUs }): PlayEdit[] =>
         duration ? [{ kind: 'decide', decision: duration, value: nowUs - atUs }] : [],
       );
 }
@@ -101,15 +102,15 @@ export function packetOffers(frames: Frames, flight: Flight): readonly Offer[] {
   const { packet, atUs, endUs, sendName } = flight;
   const owner = frames.find((frame) => frame?.flights.includes(flight));
   const mayDrop = owner?.scene.model.links === 'fair-loss';
-  const offer = (name: string, verb: string, help: string, edits: Edit[]) =>
+  const offer = (name: string, verb: string, help: string, edits: PlayEdit[]) =>
     offerOf(frames, { name, help, label: `${verb} ${describeFlight(flight)}` }, (frame) =>
       frame === owner && flight.fate === 'sent' ? edits : [],
     );
-  const decide = (what: 'loss' | 'latency', value: number): Edit[] => [
+  const decide = (what: 'loss' | 'latency', value: number): PlayEdit[] => [
     { kind: 'decide', decision: { about: 'packet', ...packet, what }, value },
   ];
   const crashHelp = 'Rewinds to this send and crashes the sender, so its remaining packets are never sent.';
-  const crash: Edit = { kind: 'crash', atUs, nodes: [packet.from], after: sendName };
+  const crash: PlayEdit = { kind: 'crash', atUs, nodes: [packet.from], after: sendName };
   const crashes = owner && mayCrash(owner, packet.from) ? [crash] : [];
   return [
     offer('Drop', 'drop', 'The network loses this packet.', mayDrop ? decide('loss', 1) : []),

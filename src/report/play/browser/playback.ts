@@ -4,10 +4,10 @@
  */
 import { useLayoutEffect, useMemo, useState } from 'preact/hooks';
 import type { Scene } from '../scene.ts';
-import type { Cursor } from './frame.ts';
+import type { Playhead } from './frame.ts';
 
 export interface Playback {
-  readonly cursor: Cursor;
+  readonly cursor: Playhead;
   /** The end time of the longest run. */
   readonly endUs: number;
   readonly isPlaying: boolean;
@@ -15,7 +15,7 @@ export interface Playback {
   setSpeed(speed: number): void;
   toggle(): void;
   /** Moves the cursor, and pauses the playback. */
-  seek(cursor: Cursor): void;
+  seek(cursor: Playhead): void;
 }
 
 export const reducedMotion = matchMedia('(prefers-reduced-motion: reduce)');
@@ -32,7 +32,7 @@ const maxIdleMs = { chaos: 15_000, recovery: 3_000 };
 const maxFrameMs = 100;
 
 export function usePlayback(scenes: readonly Scene[], isBusy: boolean): Playback {
-  const [chosen, setCursor] = useState<Cursor>();
+  const [chosen, setCursor] = useState<Playhead>();
   const [isPlaying, setPlaying] = useState(false);
   const [speed, setSpeed] = useState(1);
   const [first] = scenes;

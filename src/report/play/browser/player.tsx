@@ -4,7 +4,7 @@
  */
 import { useLayoutEffect, useState } from 'preact/hooks';
 import type { Action } from '../actions.ts';
-import type { PageData, Setup } from '../scene.ts';
+import type { MenuEntry, PageData } from '../scene.ts';
 import { ActionBar } from './action-bar.tsx';
 import { ActionList, Details, RunChart } from './details.tsx';
 import { frameOf, type Selection } from './frame.ts';
@@ -16,7 +16,7 @@ import { stepFrom, Transport } from './transport.tsx';
 
 interface PlayerProps {
   readonly data: PageData;
-  readonly setup: Setup;
+  readonly setup: MenuEntry;
   readonly actions: readonly Action[];
   onActions(actions: readonly Action[]): void;
 }

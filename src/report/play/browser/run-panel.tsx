@@ -10,13 +10,13 @@ import { type ShownTile, tilesMarkup } from '../../pictures/tiles.ts';
 import { hasHappened, savedFolder } from '../scene.ts';
 import { Chats } from './chats.tsx';
 import { Embedded } from './embedded.tsx';
-import type { Frame } from './frame.ts';
+import type { PlaybackFrame } from './frame.ts';
 import { Network, type NetworkProps } from './network.tsx';
 import type { RunState } from './runs.ts';
 
 interface PanelProps extends Omit<NetworkProps, 'frame'> {
   readonly run: RunState;
-  readonly frame: Frame | undefined;
+  readonly frame: PlaybackFrame | undefined;
   onSeek(atUs: number): void;
 }
 
@@ -81,7 +81,7 @@ function download(file: string, text: string): void {
   URL.revokeObjectURL(href);
 }
 
-type PartProps = Pick<PanelProps, 'onSeek'> & { readonly frame: Frame };
+type PartProps = Pick<PanelProps, 'onSeek'> & { readonly frame: PlaybackFrame };
 
 /** The time of a violation is a button that moves the cursor there. */
 function Tiles({ frame, onSeek }: PartProps) {

@@ -5,8 +5,17 @@
 import { useLayoutEffect, useMemo, useState } from 'preact/hooks';
 import { defined } from '../../../base/assert.ts';
 import type { SavedRun } from '../../../search/failures/failure.ts';
-import type { Action, Edit } from '../actions.ts';
-import type { BaseRun, FaultSwitch, PageData, Picture, Scene, Setup, WorkerReply, WorkerRequest } from '../scene.ts';
+import type { Action, PlayEdit } from '../actions.ts';
+import type {
+  BaseRun,
+  FaultSwitch,
+  MenuEntry,
+  PageData,
+  Picture,
+  Scene,
+  WorkerReply,
+  WorkerRequest,
+} from '../scene.ts';
 
 export interface RunState {
   /**
@@ -51,7 +60,7 @@ class RunWorker {
   }
 
   /** Executes the run with these edits, unless they are unchanged. A run in progress is abandoned. */
-  run(edits: readonly Edit[]): void {
+  run(edits: readonly PlayEdit[]): void {
     if (JSON.stringify(edits) === this.#editsJson) return;
     this.#editsJson = JSON.stringify(edits);
     if (this.state.stage === 'running') this.#stop();
@@ -71,7 +80,7 @@ class RunWorker {
     URL.revokeObjectURL(this.#url);
   }
 
-  #onReply(reply: WorkerReply & Pick<WorkerRequest, 'id'>, edits: readonly Edit[]): void {
+  #onReply(reply: WorkerReply & Pick<WorkerRequest, 'id'>, edits: readonly PlayEdit[]): void {
     this.#remainingMs = reply.kind === 'running' ? reply.handlerMs + graceMs : ownWorkMs;
     if (reply.id !== this.#requestId) return;
     switch (reply.kind) {
@@ -131,7 +140,7 @@ class RunWorker {
 }
 
 /** Keeps one worker per run. The workers are created once, so `data` and `setup` must not change between renders. */
-export function useRuns(data: PageData, setup: Setup, actions: readonly Action[]): readonly RunState[] {
+export function useRuns(data: PageData, setup: MenuEntry, actions: readonly Action[]): readonly RunState[] {
   const [, setVersion] = useState(0);
   const redraw = () => setVersion((version) => version + 1);
   const workers = useMemo(() => setup.runs.map((base) => new RunWorker(data, base, redraw)), []);

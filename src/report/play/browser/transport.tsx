@@ -2,7 +2,7 @@
 import { useMemo } from 'preact/hooks';
 import type { RowSelection } from '../../pictures/browser/selection.ts';
 import { formatTime, type Row } from '../../pictures/diagram-data.ts';
-import type { Cursor, Frame } from './frame.ts';
+import type { PlaybackFrame, Playhead } from './frame.ts';
 import type { Playback } from './playback.ts';
 import { TimeBar } from './time-bar.tsx';
 import { scaleThrough } from './time-scale.ts';
@@ -10,7 +10,7 @@ import { scaleThrough } from './time-scale.ts';
 /** The fault-injection phase always takes this share of the time bar, so that the user's actions do not rescale it. */
 const healPercent = 75;
 
-export function Transport({ frame, playback }: { readonly frame: Frame; readonly playback: Playback }) {
+export function Transport({ frame, playback }: { readonly frame: PlaybackFrame; readonly playback: Playback }) {
   const { scene, atUs } = frame;
   const { healUs, diagram } = scene;
   const { seek, isPlaying, endUs } = playback;
@@ -52,7 +52,7 @@ export function Transport({ frame, playback }: { readonly frame: Frame; readonly
   );
 }
 
-export function rowSelectionOf(frame: Frame, seek: Playback['seek']): RowSelection {
+export function rowSelectionOf(frame: PlaybackFrame, seek: Playback['seek']): RowSelection {
   return {
     diagram: frame.scene.diagram,
     selected: frame.row,
@@ -60,7 +60,7 @@ export function rowSelectionOf(frame: Frame, seek: Playback['seek']): RowSelecti
   };
 }
 
-function cursorAt({ scene }: Frame, row: number): Cursor {
+function cursorAt({ scene }: PlaybackFrame, row: number): Playhead {
   return { atUs: scene.diagram.rows[row]?.atUs ?? 0, step: { diagram: scene.diagram, row } };
 }
 
@@ -71,7 +71,7 @@ export function isNotable({ level, kind, to, messageIds }: Row): boolean {
 }
 
 /** Returns the cursor at the next or previous notable event. An event with several rows counts as one step. */
-export function stepFrom(frame: Frame, direction: 'back' | 'forward'): Cursor {
+export function stepFrom(frame: PlaybackFrame, direction: 'back' | 'forward'): Playhead {
   const { rows } = frame.scene.diagram;
   const target =
     direction === 'forward'

@@ -21,7 +21,7 @@ import { fraction } from '../../../scenario/values/units.ts';
 import { describeDecision } from '../../../search/failures/shrink/describe-elements.ts';
 import { faultName, idOf, isOfFault, type Override } from '../../../simulator/random/index.ts';
 import { formatTime } from '../../pictures/diagram-data.ts';
-import type { Edit } from '../actions.ts';
+import type { PlayEdit } from '../actions.ts';
 import type { FaultSwitch } from '../scene.ts';
 
 export interface EditedCase {
@@ -29,23 +29,23 @@ export interface EditedCase {
   /** Also lists the faults and pins that are switched off, which the case lacks. */
   readonly switches: readonly FaultSwitch[];
   /** One for each edit. */
-  readonly effects: readonly Effect[];
+  readonly effects: readonly EditEffect[];
 }
 
 /** The part of a run that shows whether an edit has happened. */
-export type Effect =
+export type EditEffect =
   | { readonly kind: 'message'; readonly id: string }
   | { readonly kind: 'fault'; readonly name: string }
   | ({ readonly kind: 'decision' } & Override)
   | { readonly kind: 'switch' };
 
 /** `base` has only recorded steps. @throws Error if the edits are invalid for the case. */
-export function applyEdits(base: Case, edits: readonly Edit[]): EditedCase {
+export function applyEdits(base: Case, edits: readonly PlayEdit[]): EditedCase {
   const healUs = healUsOf(base);
   if (edits.some((edit) => 'atUs' in edit && edit.atUs >= healUs))
     throw new Error(`Actions must happen before ${formatTime(healUs)}, when all faults end`);
   let edited = base;
-  const effects: Effect[] = [];
+  const effects: EditEffect[] = [];
   for (const edit of edits) {
     edited = withEdit(edited, edit);
     effects.push(effectOf(edit, edited));
@@ -63,7 +63,7 @@ export function healUsOf({ healAtUs }: Case): number {
   return defined(healAtUs, 'the time of the heal');
 }
 
-function withEdit(given: Case, edit: Edit): Case {
+function withEdit(given: Case, edit: PlayEdit): Case {
   switch (edit.kind) {
     case 'send':
       return withMessage(given, edit);
@@ -80,7 +80,7 @@ function withEdit(given: Case, edit: Edit): Case {
 }
 
 /** `edit` is the latest edit of the case. */
-function effectOf(edit: Edit, { lastMessageNumber, faults }: Case): Effect {
+function effectOf(edit: PlayEdit, { lastMessageNumber, faults }: Case): EditEffect {
   switch (edit.kind) {
     case 'send':
       return { kind: 'message', id: `${edit.node}-${lastMessageNumber}` };
@@ -97,7 +97,7 @@ function effectOf(edit: Edit, { lastMessageNumber, faults }: Case): Effect {
  * The ids of messages are numbered in the order of the actions, not by time, so that a message inserted at an earlier
  * time does not change the ids of others.
  */
-function withMessage(given: Case, { atUs, node, room, text }: Extract<Edit, { kind: 'send' }>): Case {
+function withMessage(given: Case, { atUs, node, room, text }: Extract<PlayEdit, { kind: 'send' }>): Case {
   const lastMessageNumber = given.lastMessageNumber + 1;
   const operation = { kind: 'broadcast', room, message: makeMessage(`${node}-${lastMessageNumber}`, text) } as const;
   const step: RecordedOperation = { isRecorded: true, atUs, node, operation };
@@ -106,7 +106,7 @@ function withMessage(given: Case, { atUs, node, room, text }: Extract<Edit, { ki
 }
 
 /** A crash widens a fault model without failures, so that the user can see why a protocol needs that model. */
-function withFault(given: Case, { kind, nodes, atUs, after }: Extract<Edit, { nodes: unknown }>): Case {
+function withFault(given: Case, { kind, nodes, atUs, after }: Extract<PlayEdit, { nodes: unknown }>): Case {
   const { model } = given;
   const isPermanent = kind !== 'partition' && model.failures !== 'crash-recovery';
   const forUs = isPermanent ? Number.POSITIVE_INFINITY : healUsOf(given) - atUs;
@@ -138,7 +138,7 @@ function withDecision(given: Case, { decision, value }: Override): Case {
 }
 
 /** Deciding the fate of a packet again switches its pin on. */
-function switchedOffBy(edits: readonly Edit[]): ReadonlySet<string> {
+function switchedOffBy(edits: readonly PlayEdit[]): ReadonlySet<string> {
   const off = new Set<string>();
   for (const edit of edits) {
     if (edit.kind === 'decide') off.delete(idOf(edit.decision));

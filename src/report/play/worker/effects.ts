@@ -5,17 +5,17 @@ import type { FaultBand } from '../../../run/result.ts';
 import type { Case } from '../../../scenario/index.ts';
 import { broadcastOf } from '../../../simulator/index.ts';
 import { faultName, idOf, isOfFault, type Override, patternOf } from '../../../simulator/random/index.ts';
-import type { Flight, Outage } from '../scene.ts';
-import type { Effect } from './apply-edits.ts';
+import type { Flight, SceneOutage } from '../scene.ts';
+import type { EditEffect } from './apply-edits.ts';
 
 interface PlayedRun {
   readonly case: Case;
   readonly details: RunDetails;
   readonly flights: readonly Flight[];
-  readonly outages: readonly Outage[];
+  readonly outages: readonly SceneOutage[];
 }
 
-export function hasEachHappened(effects: readonly Effect[], run: PlayedRun): readonly boolean[] {
+export function hasEachHappened(effects: readonly EditEffect[], run: PlayedRun): readonly boolean[] {
   const sent = new Set(traceOf(run.details).entries.map((entry) => broadcastOf(entry)?.message.id));
   const injected = new Set(run.details.injectedFaults.map(({ fault }) => faultName(fault)));
   return effects.map((effect) => {
@@ -47,7 +47,7 @@ function flightsHitBy({ decision }: Override, { case: { pins }, flights }: Playe
  * The chart of a run leaves out the faults of single packets. This adds each loss that has a switch, and each delay by
  * the user. Another pinned latency may be an ordinary one.
  */
-export function packetBandsOf(effects: readonly Effect[], run: PlayedRun): readonly FaultBand[] {
+export function packetBandsOf(effects: readonly EditEffect[], run: PlayedRun): readonly FaultBand[] {
   const about = (what: string) => (pin: Override) => pin.decision.about === 'packet' && pin.decision.what === what;
   const hitBy = (pins: readonly Override[]) => pins.flatMap((pin) => flightsHitBy(pin, run));
   const periodOf = (name: string, { packet, atUs }: Flight, endUs: number) => {

@@ -6,7 +6,7 @@ import { clientNumber } from '../../../scenario/index.ts';
 import { broadcastOf, isObservation, sidesOf, type TraceEntry } from '../../../simulator/index.ts';
 import { chatEventsOf } from '../../pictures/chats/of-trace.ts';
 import { spansOf } from '../../pictures/spans.ts';
-import type { Election, Outage, Picture, SceneNode } from '../scene.ts';
+import type { Election, Picture, SceneNode, SceneOutage } from '../scene.ts';
 
 /**
  * Returns the nodes with their chat windows, and the problems to mark there. The probe messages that test the recovery
@@ -35,7 +35,7 @@ export function electionsOf(details: RunDetails): readonly Election[] {
     .map(({ event, atUs, node, detail: [shard, epoch] }) => ({ event, atUs, node: nameOf(node), shard, epoch }));
 }
 
-export function outagesOf(details: RunDetails): readonly Outage[] {
+export function outagesOf(details: RunDetails): readonly SceneOutage[] {
   const { entries } = traceOf(details);
   const nameOf = nodeNamerOf(details);
   return spansOf(entries, () => true).map(({ kind, from, to }) => {
@@ -54,7 +54,7 @@ export function outagesOf(details: RunDetails): readonly Outage[] {
   });
 }
 
-function durationOf({ event, node }: TraceEntry, details: RunDetails): Outage['duration'] {
+function durationOf({ event, node }: TraceEntry, details: RunDetails): SceneOutage['duration'] {
   const injected = details.injectedFaults.find(({ after, until }) => after < event && event <= until);
   if (injected === undefined) return undefined;
   const { fault, step: rule } = injected;

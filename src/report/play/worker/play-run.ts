@@ -22,9 +22,9 @@ import { formatCount } from '../../format.ts';
 import { chartDataOf } from '../../pictures/chart.ts';
 import { diagramOf } from '../../pictures/record.ts';
 import { tilesOf } from '../../tiles.ts';
-import type { Edit } from '../actions.ts';
+import type { PlayEdit } from '../actions.ts';
 import { type BaseRun, drawingLimits, type Picture, type WorkerReply } from '../scene.ts';
-import { applyEdits, type Effect, healUsOf } from './apply-edits.ts';
+import { applyEdits, type EditEffect, healUsOf } from './apply-edits.ts';
 import { hasEachHappened, packetBandsOf } from './effects.ts';
 import { FlightRecorder } from './flights.ts';
 import { electionsOf, outagesOf, screensOf } from './nodes.ts';
@@ -41,7 +41,7 @@ const maxEvents = 2 * drawingLimits.events;
  */
 export function playRun(
   { saved, printedCase, scenario }: BaseRun,
-  edits: readonly Edit[],
+  edits: readonly PlayEdit[],
   report: (reply: WorkerReply) => void,
   loadOwnProtocol?: () => Protocol,
 ): () => void {
@@ -98,7 +98,7 @@ function pictureOf(
   options: RunOptions,
   protocol: Protocol,
   recorder: FlightRecorder,
-  effects: readonly Effect[],
+  effects: readonly EditEffect[],
 ): Picture {
   const { mutant } = options.system;
   const { details } = judged;

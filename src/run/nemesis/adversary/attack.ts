@@ -24,7 +24,7 @@ export interface Tactic {
   onRareEvent?(event: RareEvent): void;
 }
 
-export type Request = Omit<TimedOperation, 'atUs'>;
+export type AttackRequest = Omit<TimedOperation, 'atUs'>;
 
 export interface AttackOptions {
   readonly simulator: SimulatorControl;
@@ -38,7 +38,7 @@ export interface AttackOptions {
   /** Injects the fault now, or at the crash point that the running handler has reached. */
   inject(rule: number, fault: ChosenFault, point?: CrashPoint): void;
   /** The adversary's `nth` message. Messages with the same `burst` have the same sender and room. */
-  broadcastOf(nth: number, burst: number): Request | undefined;
+  broadcastOf(nth: number, burst: number): AttackRequest | undefined;
   perform(node: NodeId, operation: Operation): void;
 }
 

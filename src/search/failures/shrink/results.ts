@@ -9,7 +9,7 @@ import {
   type CounterexampleElement,
   type Failure,
   failureOfRun,
-  type RecordedRun,
+  type RunRecord,
 } from '../failure.ts';
 import { describeElements } from './describe-elements.ts';
 import { type CaseElement, elementsOf, exactTiming, isChoice } from './elements.ts';
@@ -176,7 +176,7 @@ function counterexampleOf({ run, case: saved }: SavableRun, { verdictWithout, ..
   return { elements, ...(size !== elements.length && { size }), ...effort, isMinimal };
 }
 
-function recordedRunOf(failure: Failure): RecordedRun {
+function recordedRunOf(failure: Failure): RunRecord {
   const { finding, otherKeys, injectedRules, cluster, stoppedAt, events, cutOffEvent, digest } = failure;
   return {
     case: failure.case,

@@ -16,7 +16,7 @@ import type { Pass } from './pass.ts';
 import { removal, removeChoices, removeElements } from './removals.ts';
 import { simplifyDetails } from './simpler-details.ts';
 import { reduceCluster, resetSettings } from './smaller-cluster.ts';
-import type { Candidate, FailingRun, Trials } from './trials.ts';
+import type { FailingRun, ShrinkCandidate, Trials } from './trials.ts';
 
 /** A pass ends after this many trials in a row that remove nothing. */
 const maxMisses = 30;
@@ -185,7 +185,7 @@ export class Shrinker {
     return this.#best.elements.some(({ name }) => this.consider(this.#trials.reproduce(this.#without(name))));
   }
 
-  #without(name: string): Candidate {
+  #without(name: string): ShrinkCandidate {
     return { case: withoutElements(this.#best.case, new Set([name])) };
   }
 
@@ -194,7 +194,7 @@ export class Shrinker {
   }
 
   /** The remaining elements keep their timing, because most bugs are races. */
-  #candidateOf(edit: Edit): Candidate {
+  #candidateOf(edit: Edit): ShrinkCandidate {
     const edited = edit(this.#best.case);
     return { case: edited, alignedTo: hasShiftingIds(edited) ? this.#best.occurrences : undefined };
   }

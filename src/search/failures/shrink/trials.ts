@@ -37,7 +37,7 @@ import { recordedOperationsOf } from './edit.ts';
 import { type CaseElement, elementOf, elementsOf, operationName } from './elements.ts';
 import { lastingDamageOf } from './lasting-damage.ts';
 
-export interface Candidate {
+export interface ShrinkCandidate {
   readonly case: Case;
   /**
    * The earlier run from which the case's decision ids come. `Alignment` matches them to this run's decisions by
@@ -192,7 +192,7 @@ export class Trials {
   }
 
   /** Runs the candidate. Returns undefined unless it fails like the original, and its recorded case does so too. */
-  reproduce(candidate: Candidate): FailingRun | undefined {
+  reproduce(candidate: ShrinkCandidate): FailingRun | undefined {
     const run = this.reproduceAsGiven(candidate);
     return run && this.asRecorded(run);
   }
@@ -214,7 +214,7 @@ export class Trials {
 
   /** Like `reproduce`, but trusts the recorded case. `isWanted` may reject the run. */
   reproduceAsGiven(
-    candidate: Candidate,
+    candidate: ShrinkCandidate,
     isWanted: (run: RecordedRun, violation: Finding) => boolean = () => true,
   ): FailingRun | undefined {
     const hash = hashOf(candidate);
@@ -248,7 +248,7 @@ export class Trials {
    * Returns how a rejected candidate ended: `passed`, `inconclusive`, `cannot be run`, `runs too long`, or its finding in
    * words. Returns undefined if the candidate was accepted or has not run.
    */
-  verdict(candidate: Candidate): string | undefined {
+  verdict(candidate: ShrinkCandidate): string | undefined {
     return this.#verdicts.get(hashOf(candidate));
   }
 
@@ -358,7 +358,7 @@ function withoutSteps(recorded: Case): Case {
 }
 
 /** @throws SetupError if the system and the case do not fit each other. */
-function recordRun({ case: given, alignedTo }: Candidate, options: RunOptions, isPinned: boolean): RecordedRun {
+function recordRun({ case: given, alignedTo }: ShrinkCandidate, options: RunOptions, isPinned: boolean): RecordedRun {
   const alignment = isPinned ? new Alignment(alignedTo) : undefined;
   const watch = new DepartureWatch(given);
   const translateAt = (id: string, series: string, atUs: number) => {
@@ -424,7 +424,7 @@ function clusterOf({ details: { scenario } }: FinishedRun): string {
   return JSON.stringify([scenario.topology, scenario.settings]);
 }
 
-function hashOf({ case: { pins, ...others }, alignedTo }: Candidate): string {
+function hashOf({ case: { pins, ...others }, alignedTo }: ShrinkCandidate): string {
   const hash = createHash('sha1').update(JSON.stringify([others, !alignedTo]));
   for (const { decision, value } of pins) hash.update(`${idOf(decision)}=${value}\n`);
   return hash.digest('base64');

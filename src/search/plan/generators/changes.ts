@@ -5,10 +5,10 @@
  * receiver has missed an earlier one.
  */
 import { itemAt } from '../../../base/lists.ts';
-import type { Broadcasts, MessageChange, Script, ScriptTime, TimedOperation } from '../script.ts';
+import type { Broadcasts, MessageChange, Script, ScriptOperation, ScriptTime } from '../script.ts';
 import type { Test } from './combine.ts';
 import type { Context, PlanGenerator } from './define.ts';
-import type { System } from './system.ts';
+import type { ProfiledSystem } from './system.ts';
 
 export const changes: PlanGenerator = {
   name: 'changes',
@@ -68,7 +68,7 @@ const maxFirstSenders = 3;
  */
 type Slot = Broadcasts & ScriptTime & { readonly seriesCount: number };
 
-export function hasChanges(system: System): boolean {
+export function hasChanges(system: ProfiledSystem): boolean {
   return system.talkers.some(({ client }) => patternsOf(client, patterns, system).length > 0);
 }
 
@@ -82,7 +82,7 @@ export function withChanges(test: Test): Test {
   };
 }
 
-function patternsOf(client: string, all: readonly Pattern[], system: System): readonly Pattern[] {
+function patternsOf(client: string, all: readonly Pattern[], system: ProfiledSystem): readonly Pattern[] {
   // A virtual user is not in the system profile, so assume that it handles the same requests as the first client.
   const { requests = [] } = system.node(client) ?? system.clients[0] ?? {};
   return all.filter(({ earlier = [], now }) => [...earlier, ...now].every((kind) => requests.includes(kind)));
@@ -136,7 +136,7 @@ function writePattern(script: Script, slot: Slot, { now }: Pattern, earlierName:
   for (const kind of now) script.request({ kind, client: slot.client, name });
 }
 
-function slotsOf(operations: readonly TimedOperation[]): readonly Slot[] {
+function slotsOf(operations: readonly ScriptOperation[]): readonly Slot[] {
   const slots = operations.flatMap((series) => {
     if (series.kind !== 'broadcast') return [];
     return Array.from({ length: series.count }, (_, nth) => ({

@@ -7,10 +7,10 @@ import { type Context, defineInjectionPoint, type Injection } from './define.ts'
 import { restarts } from './events.ts';
 import { awaitRecovery, begin, blockedPatienceUs } from './injections.ts';
 import { backEndNodes, clientSubject, type Subject } from './subjects.ts';
-import type { System } from './system.ts';
+import type { ProfiledSystem } from './system.ts';
 
 /** If the clients talk to every server, as to a broker, those servers are their back ends. */
-function backEndProgramsOf(system: System): readonly string[] {
+function backEndProgramsOf(system: ProfiledSystem): readonly string[] {
   const behindFronts = backEndNodes(system);
   const nodes = behindFronts.length > 0 ? behindFronts : system.profile.nodes.filter(({ isClient }) => !isClient);
   return [...new Set(nodes.map(({ program }) => program))];
@@ -20,7 +20,7 @@ function backEndProgramsOf(system: System): readonly string[] {
  * Whether this fault of all instances of `program` puts a back end out of reach. A back end goes down. If it is
  * `reliable`, or the model keeps some of its instances up, the program that uses it is split off.
  */
-function cutsOffBackEnd({ cause }: Injection, program: string, system: System): boolean {
+function cutsOffBackEnd({ cause }: Injection, program: string, system: ProfiledSystem): boolean {
   const mayGoDown = (backEnd: string) => {
     const instances = system.instancesOf(backEnd);
     return system.servers.some(({ name }) => instances.includes(name)) && system.failures.allows(instances);

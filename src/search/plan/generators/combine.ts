@@ -18,7 +18,7 @@ import { events } from './events.ts';
 import { inTraffic } from './injection-points.ts';
 import { writeOverlap } from './overlaps.ts';
 import type { Subject } from './subjects.ts';
-import type { System } from './system.ts';
+import type { ProfiledSystem } from './system.ts';
 
 export interface Test {
   /** Such as `crashes-when-idle/db2`, or `is-down/db+reconnects/client`. */
@@ -46,13 +46,13 @@ function nameOf(...parts: readonly string[]): string {
   return parts.filter((part) => part !== '').join('/');
 }
 
-export function trafficTests(traffic: Traffic, system: System): readonly Test[] {
+export function trafficTests(traffic: Traffic, system: ProfiledSystem): readonly Test[] {
   const { name: row } = traffic;
   const traits = { row, program: undefined, generators: [traffic], isRepeat: false };
   return traffic.variants(system).map(({ label, write }) => ({ name: nameOf(row, label), ...traits, write }));
 }
 
-export function injectionsOf(cause: Cause, system: System): readonly Injection[] {
+export function injectionsOf(cause: Cause, system: ProfiledSystem): readonly Injection[] {
   const subjects = system.allows(...cause.classes) ? cause.subjects(system) : [];
   // A program whose instances are peers can be listed twice, as a server and as a client. Keep only the first.
   const distinct = subjects.filter((subject) => subject === subjects.find(({ label }) => label === subject.label));
@@ -64,7 +64,11 @@ export function kindAt(cause: Cause, point: InjectionPoint): string {
   return point === inTraffic ? cause.name : `${cause.name}-${point.name}`;
 }
 
-export function testsAt(injections: readonly Injection[], point: InjectionPoint, system: System): readonly Test[] {
+export function testsAt(
+  injections: readonly Injection[],
+  point: InjectionPoint,
+  system: ProfiledSystem,
+): readonly Test[] {
   if (!system.allows(...point.classes)) return [];
   return injections.flatMap((injection) => {
     const { cause, subject } = injection;
@@ -102,7 +106,11 @@ const maxPairsOfKind = 6;
  * Builds tests that overlap two faults: a lasting one (a condition) and a one-time one (an event, such as a crash), in
  * either order. The second fault begins while the first is active, and ends after it.
  */
-export function pairsOf(firsts: readonly Injection[], seconds: readonly Injection[], system: System): readonly Test[] {
+export function pairsOf(
+  firsts: readonly Injection[],
+  seconds: readonly Injection[],
+  system: ProfiledSystem,
+): readonly Test[] {
   const all = named(firsts).flatMap((first, row) =>
     named(seconds).flatMap((second, column) => {
       if (!canMeet(first, second, system)) return [];
@@ -142,7 +150,7 @@ function named(injections: readonly Injection[]): readonly Injection[] {
   return injections.filter((injection) => injection.subject.isRepeat || !standsForInstance(injection));
 }
 
-function canMeet(first: Injection, second: Injection, system: System): boolean {
+function canMeet(first: Injection, second: Injection, system: ProfiledSystem): boolean {
   // An action on a browser tab, such as a reload, can overlap any other fault, because a user can also act on a page
   // that is offline. But two such actions cannot overlap on the same page.
   const ofTabs = [first, second].filter(({ cause }) => isOfTabs(cause));
@@ -156,7 +164,7 @@ function canMeet(first: Injection, second: Injection, system: System): boolean {
 }
 
 /** Whether both fault targets are on the path of a message, or else share a node or a direct link. */
-function haveCommonPath(one: Subject, other: Subject, system: System): boolean {
+function haveCommonPath(one: Subject, other: Subject, system: ProfiledSystem): boolean {
   const carriesMessages = (name: string) =>
     system.profile.messageSteps.some(({ program }) => program === system.node(name)?.program);
   const isOnPath = ({ nodes, hasClient }: Subject) => hasClient || nodes.some(carriesMessages);

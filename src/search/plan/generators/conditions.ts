@@ -17,7 +17,7 @@ import {
   servers,
   undirectedLinks,
 } from './subjects.ts';
-import type { System } from './system.ts';
+import type { ProfiledSystem } from './system.ts';
 
 const long = ({ longUs }: Parameters) => longUs;
 const short = ({ shortUs }: Parameters) => shortUs;
@@ -26,7 +26,7 @@ const short = ({ shortUs }: Parameters) => shortUs;
  * Keeps only the fault targets that leave another client sending. If the fault hit the only sender, that client would
  * have no messages to miss.
  */
-function withPeers(subjects: readonly Subject[], { senders }: System): readonly Subject[] {
+function withPeers(subjects: readonly Subject[], { senders }: ProfiledSystem): readonly Subject[] {
   return subjects.filter(({ nodes }) => senders.some(({ client }) => !nodes.includes(client)));
 }
 
@@ -35,7 +35,7 @@ function defineCondition<Name extends string>(condition: Omit<Cause<Name>, 'role
 }
 
 /** A server can be partitioned only if there is another server, and a peer only if it has a link. */
-function canBeSplitOff({ name, isPeer }: ProfiledNode, { profile }: System): boolean {
+function canBeSplitOff({ name, isPeer }: ProfiledNode, { profile }: ProfiledSystem): boolean {
   if (isPeer) return profile.links.some((ends) => ends.includes(name));
   return profile.nodes.filter(({ isClient }) => !isClient).length > 1;
 }

@@ -9,7 +9,7 @@ import type { FaultClass } from '../../../scenario/index.ts';
 import type { Parameters } from '../parameters.ts';
 import type { Script } from '../script.ts';
 import type { Subject } from './subjects.ts';
-import type { System } from './system.ts';
+import type { ProfiledSystem } from './system.ts';
 
 export interface PlanGenerator<Name extends string = string> {
   readonly name: Name;
@@ -23,7 +23,7 @@ export interface PlanGenerator<Name extends string = string> {
 export interface Context {
   readonly script: Script;
   readonly parameters: Parameters;
-  readonly system: System;
+  readonly system: ProfiledSystem;
 }
 
 /**
@@ -36,7 +36,7 @@ export interface Variant {
 
 export interface Traffic<Name extends string = string> extends PlanGenerator<Name> {
   /** Returns an empty list if the generator does not apply to this system. */
-  variants(system: System): readonly (Variant & { write(context: Context): void })[];
+  variants(system: ProfiledSystem): readonly (Variant & { write(context: Context): void })[];
 }
 
 export function defineTraffic<Name extends string, Own extends Variant>({
@@ -44,7 +44,7 @@ export function defineTraffic<Name extends string, Own extends Variant>({
   write,
   ...generator
 }: Pick<Traffic<Name>, 'name' | 'seededBug'> & {
-  variants(system: System): readonly Own[];
+  variants(system: ProfiledSystem): readonly Own[];
   write(context: Context, variant: NoInfer<Own>): void;
 }): Traffic<Name> {
   return {
@@ -70,7 +70,7 @@ export interface Cause<Name extends string = string> extends PlanGenerator<Name>
   /** The fault changes the system permanently, so it is injected only once, in the last test of a run. */
   readonly isFinal?: true;
   /** Returns the nodes or links that the generator can hit, or an empty list if it does not apply to this system. */
-  subjects(system: System): readonly Subject[];
+  subjects(system: ProfiledSystem): readonly Subject[];
   /**
    * How long the fault usually lasts. For a one-time fault such as a crash, this is the length of the outage that
    * follows.
@@ -100,7 +100,7 @@ export interface Injection {
 /** Decides when a fault is injected, and which traffic surrounds it. */
 export interface InjectionPoint<Name extends string = string> extends PlanGenerator<Name> {
   /** Returns an empty list if the fault cannot be injected at this point. */
-  variants(injection: Injection, system: System): readonly (Variant & { write(context: Context): void })[];
+  variants(injection: Injection, system: ProfiledSystem): readonly (Variant & { write(context: Context): void })[];
 }
 
 export function defineInjectionPoint<Name extends string, Own extends Variant>({
@@ -108,7 +108,7 @@ export function defineInjectionPoint<Name extends string, Own extends Variant>({
   write,
   ...generator
 }: Omit<InjectionPoint<Name>, 'variants'> & {
-  variants(injection: Injection, system: System): readonly Own[];
+  variants(injection: Injection, system: ProfiledSystem): readonly Own[];
   write(context: Context, injection: Injection, variant: NoInfer<Own>): void;
 }): InjectionPoint<Name> {
   return {

@@ -28,14 +28,14 @@ import {
   withBytesUnderWay,
   workers,
 } from './subjects.ts';
-import type { System } from './system.ts';
+import type { ProfiledSystem } from './system.ts';
 
 const outage = ({ outageUs }: Parameters) => outageUs;
 const noOutage = () => 0;
 
-const eachAndAll = (system: System) => [...servers(system), ...allServers(system), ...mostServers(system)];
+const eachAndAll = (system: ProfiledSystem) => [...servers(system), ...allServers(system), ...mostServers(system)];
 
-const mayStepClocks = ({ scenario }: System) => scenario.limits.clockStepUs > 0;
+const mayStepClocks = ({ scenario }: ProfiledSystem) => scenario.limits.clockStepUs > 0;
 
 const clockStepUs = 30_000_000;
 const maxConnectionsPerLink = 4;
@@ -45,7 +45,7 @@ function defineEvent<Name extends string>(event: Omit<Cause<Name>, 'role'>): Cau
 }
 
 /** Returns the links on which a connection may be reset. Client links also need the fault class `disconnects`. */
-function connections(links: readonly Subject[], system: System): readonly Subject[] {
+function connections(links: readonly Subject[], system: ProfiledSystem): readonly Subject[] {
   const allowed = links.filter(({ hasClient }) => !hasClient || system.allows('disconnects'));
   return allowed.map((link) => withBytesUnderWay(link, system));
 }
@@ -76,7 +76,7 @@ export function failoversUs(context: Context, program: string | undefined): numb
  * Returns the groups of servers to kill permanently, according to `model.lost`. Each group is as large as the model
  * allows. Each candidate server is first in one group.
  */
-function losses(system: System): readonly Subject[] {
+function losses(system: ProfiledSystem): readonly Subject[] {
   const { lost } = system.scenario.model;
   const limits = typeof lost === 'object' ? lost : [];
   const all = limits.flatMap(({ count, nodes }) => {
@@ -90,7 +90,7 @@ function losses(system: System): readonly Subject[] {
   return all.filter(({ label }, index) => all.findIndex((other) => other.label === label) === index);
 }
 
-function upgrades(system: System): readonly Subject[] {
+function upgrades(system: ProfiledSystem): readonly Subject[] {
   const programs = system.scenario.programs?.filter(({ upgrade, isReliable }) => upgrade && !isReliable) ?? [];
   return programs.flatMap(({ name: program }) => {
     const nodes = system.instancesOf(program);
@@ -103,7 +103,7 @@ function upgrades(system: System): readonly Subject[] {
  * For each client program, picks a client and a room in which another client sends. The client is a member of that room
  * if `isMember` is true, and a non-member if it is false.
  */
-function memberships(system: System, isMember: boolean): readonly (Subject & Sender)[] {
+function memberships(system: ProfiledSystem, isMember: boolean): readonly (Subject & Sender)[] {
   const able = system.clients.filter(({ requests }) => requests.includes('join') && requests.includes('leave'));
   const all = able.toReversed().flatMap(({ name: client, program }) =>
     system.rooms
@@ -148,7 +148,7 @@ function changeMembership(context: Context, subject: Subject, kinds: readonly ('
  * Picks the first client that can kick, a room that it belongs to, and the member to remove from that room. That member
  * is the last one that belongs to a different user.
  */
-function removalOf(system: System): (Sender & { readonly member: string }) | undefined {
+function removalOf(system: ProfiledSystem): (Sender & { readonly member: string }) | undefined {
   const client = system.profile.nodes.find(({ requests }) => requests.includes('kick'))?.name;
   if (client === undefined) return undefined;
   const own = devicesOf(client, system.scenario.programs);
@@ -168,7 +168,7 @@ const removalRounds = ['connected', 'reconnected'] as const;
 type RemovalRound = (typeof removalRounds)[number];
 
 /** Returns one change of each kind that a remaining member can make. `name` is the name of the changed message. */
-function changesAfterRemoval(system: System, round: RemovalRound) {
+function changesAfterRemoval(system: ProfiledSystem, round: RemovalRound) {
   const { member, room } = defined(removalOf(system), 'the removal');
   const removed = devicesOf(member, system.scenario.programs);
   const senders = system.allSendersIn(room).filter(({ client }) => !removed.includes(client));

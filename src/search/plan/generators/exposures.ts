@@ -10,7 +10,7 @@ import { type Context, defineInjectionPoint, type Injection, onceIf } from './de
 import { awaitRecovery, begin, beginInTraffic, isOfClients, peersOf, restartsNodes } from './injections.ts';
 import { writeOverlap } from './overlaps.ts';
 import { directedLinks, endsOf, type Subject } from './subjects.ts';
-import type { System } from './system.ts';
+import type { ProfiledSystem } from './system.ts';
 
 /** A fault that holds one hop of a message's path, and the nodes before that hop. */
 interface Hop {
@@ -20,7 +20,7 @@ interface Hop {
 }
 
 /** Returns the programs to which `program` has sent while the first run followed one message. */
-function nextProgramsOf(program: string, system: System): readonly string[] {
+function nextProgramsOf(program: string, system: ProfiledSystem): readonly string[] {
   const receivers = system.profile.messageSteps.flatMap((step) =>
     step.program === program && step.event.kind === 'sent' ? namesIn(step.event.to) : [],
   );
@@ -31,7 +31,7 @@ function nextProgramsOf(program: string, system: System): readonly string[] {
  * A message may pass through any instance of a program, so all of them are stopped if the model allows it. The hop
  * between the instances of one program leads from the first to the others.
  */
-function hopsOfServers(subject: Subject, program: string, system: System): readonly Hop[] {
+function hopsOfServers(subject: Subject, program: string, system: ProfiledSystem): readonly Hop[] {
   const instances = system.instancesOf(program);
   const all = system.failures.allows(instances) ? { ...subject, nodes: instances, target: instances } : subject;
   const links = directedLinks(system).filter(({ nodes }) => instances.includes(itemAt(nodes, 0)));
@@ -48,7 +48,7 @@ function hopsOfServers(subject: Subject, program: string, system: System): reado
 }
 
 /** The last hop leads from a client to its user's handler, such as the code that does a job. */
-function hopsOfClients(subject: Subject, system: System): readonly Hop[] {
+function hopsOfClients(subject: Subject, system: ProfiledSystem): readonly Hop[] {
   const held = holdsAMessage.subjects(system).find(({ program }) => program === subject.program);
   return held === undefined ? [] : [{ label: 'handler', hold: { cause: holdsAMessage, subject: held }, holders: held }];
 }

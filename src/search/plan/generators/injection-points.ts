@@ -35,7 +35,7 @@ import {
   withVirtualUsers,
 } from './loads.ts';
 import { atStep, clientSubject } from './subjects.ts';
-import type { System } from './system.ts';
+import type { ProfiledSystem } from './system.ts';
 
 /** Injects the fault while messages are in flight at every stage of delivery. Clients also send during and after it. */
 function writeInTraffic(
@@ -105,7 +105,7 @@ export const whenIdle = defineInjectionPoint({
 });
 
 /** Returns the steps (sends, receives and disk calls) that can trigger this fault. */
-function stepsOf(injection: Injection, steps: readonly Step[], system: System) {
+function stepsOf(injection: Injection, steps: readonly Step[], system: ProfiledSystem) {
   const { program, peer } = injection.subject;
   const isOfOneProgram = program !== undefined;
   const cutsFanOuts = injection.cause.cutsFanOuts && isOfOneProgram;

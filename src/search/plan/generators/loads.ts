@@ -12,7 +12,7 @@ import {
   sparesSender,
 } from './injections.ts';
 import type { Subject } from './subjects.ts';
-import type { System } from './system.ts';
+import type { ProfiledSystem } from './system.ts';
 
 interface Load {
   /** The number of messages that each client program sends. */
@@ -189,7 +189,7 @@ export const withVirtualUsers = defineInjectionPoint({
  * Retargets a client fault for a run with virtual users. `all-clients` becomes all users except the senders. A fault on
  * one client program hits that program's first virtual user, which then gets its own machine.
  */
-function amongVirtualUsers(subject: Subject, system: System): Subject {
+function amongVirtualUsers(subject: Subject, system: ProfiledSystem): Subject {
   if (!isOfClients(subject)) return subject;
   const programs = system.virtualUserPrograms.filter(({ isReliable }) => !isReliable);
   const users = programs.flatMap(({ clients }) => clients).slice(0, system.stated.clients);
@@ -203,7 +203,7 @@ function amongVirtualUsers(subject: Subject, system: System): Subject {
  * Returns the clients that may send in the first room. Virtual users are added, unless the scenario lists the members
  * or the senders.
  */
-function writersOf(system: System): readonly Sender[] {
+function writersOf(system: ProfiledSystem): readonly Sender[] {
   const [first] = system.senders;
   if (first === undefined) return [];
   const profiled = system.allSendersIn(first.room);
@@ -215,7 +215,7 @@ function writersOf(system: System): readonly Sender[] {
 }
 
 /** Moves every other sender to the second room, if it may send there, so that a server's batch mixes rooms. */
-function inBothRooms(senders: readonly Sender[], system: System): readonly Sender[] {
+function inBothRooms(senders: readonly Sender[], system: ProfiledSystem): readonly Sender[] {
   const others = system.secondRoom.flatMap(({ room }) => system.allSendersIn(room));
   const moved = (sender: Sender) => others.find(({ client }) => client === sender.client) ?? sender;
   return senders.map((sender, place) => (place % 2 === 0 ? sender : moved(sender)));

@@ -10,7 +10,7 @@ import { events } from './events.ts';
 import { injectionPoints } from './injection-points.ts';
 import { type Priority, priorities, smokeRounds } from './priorities.ts';
 import { races } from './races.ts';
-import type { System } from './system.ts';
+import type { ProfiledSystem } from './system.ts';
 import { similarRooms, traffic } from './traffic.ts';
 
 /**
@@ -34,7 +34,7 @@ export interface Kind {
 }
 
 /** Returns all tests that apply to the system, grouped by kind. */
-export function kindsOf(system: System): readonly Kind[] {
+export function kindsOf(system: ProfiledSystem): readonly Kind[] {
   const injections = new Map(causes.map((cause) => [cause, injectionsOf(cause, system)]));
   const plain = traffic.map((generator, place): Kind => {
     const tests = trafficTests(generator, system);
@@ -108,7 +108,7 @@ function isForEachProgram({ smoke }: Priority): boolean {
  * smoke tests. The browser-specific rows (`needsPages`) are kept. Any other row gives smoke tests only if it runs against
  * every program.
  */
-function rowsFor({ pages }: System, rows: readonly Priority[]): readonly Priority[] {
+function rowsFor({ pages }: ProfiledSystem, rows: readonly Priority[]): readonly Priority[] {
   if (pages.length === 0) return rows.filter(({ needsPages }) => !needsPages);
   return rows.map((row) => (row.needsPages || isForEachProgram(row) ? row : { kind: row.kind }));
 }
@@ -124,7 +124,7 @@ function listedIn(rows: readonly Priority[], kinds: readonly Kind[]): ReadonlyMa
 }
 
 /** Returns the smoke tests of each round. */
-export function smokeTestsOf(kinds: readonly Kind[], system: System): readonly (readonly Test[])[] {
+export function smokeTestsOf(kinds: readonly Kind[], system: ProfiledSystem): readonly (readonly Test[])[] {
   const rounds = smokeRounds.map((rows) => rowsFor(system, rows).filter(({ smoke }) => smoke !== undefined));
   const listed = [...listedIn(rounds.flat(), kinds)];
   return rounds.map((rows) =>
@@ -135,7 +135,7 @@ export function smokeTestsOf(kinds: readonly Kind[], system: System): readonly (
 function selectedBy(
   { smoke, needsDisk, hitsDistinctInstances }: Priority,
   kind: Kind,
-  system: System,
+  system: ProfiledSystem,
 ): readonly Test[] {
   const hitsDisk = (test: Test) => system.profile.nodes.some((node) => node.usesDisk && node.program === test.program);
   const tests = needsDisk ? kind.tests.filter(hitsDisk) : kind.tests;
@@ -160,7 +160,7 @@ function firstOf(tests: readonly Test[], smoke: Priority['smoke']): readonly Tes
  */
 export function restOf(
   kinds: readonly Kind[],
-  system: System,
+  system: ProfiledSystem,
   isTaken: (test: Test) => boolean,
   restartsOf: (test: Test) => number,
 ): readonly Test[] {

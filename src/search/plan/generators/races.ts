@@ -6,7 +6,7 @@
 import { healthySkewUs } from '../../../scenario/fault-classes.ts';
 import { isJoin, type RaceOperation, type RaceOperationKind, type RacePlan } from '../../../scenario/race.ts';
 import { type Context, defineTraffic } from './define.ts';
-import type { System } from './system.ts';
+import type { ProfiledSystem } from './system.ts';
 
 /** The client of the second operation: that of the first, one on the same servers, or one on other servers. */
 type Partner = 'same' | 'near' | 'far';
@@ -44,13 +44,13 @@ const sampleSizes = { min: 2, max: 12 };
 /** A round costs about as much as this many messages. */
 export const messagesPerRound = 4;
 
-export function sampleSizeOf({ profile }: System): number {
+export function sampleSizeOf({ profile }: ProfiledSystem): number {
   const affordable = sampleCostUs / (messagesPerRound * profile.events.message * profile.eventCostUs);
   return Math.max(sampleSizes.min, Math.min(sampleSizes.max, Math.floor(affordable)));
 }
 
 /** Says why the clients of a race must stay online. Undefined if they may leave and join. */
-function reasonToStayOnline(system: System): string | undefined {
+function reasonToStayOnline(system: ProfiledSystem): string | undefined {
   const { nodes, survivesReconnects } = system.profile;
   if (!system.allows('disconnects')) return '`chaos` allows no disconnects';
   // Each race would report that bug again, as one without a fault.
@@ -60,11 +60,11 @@ function reasonToStayOnline(system: System): string | undefined {
   return nodes.some(({ isClient, isReliable }) => isClient && isReliable) ? 'a client is `reliable`' : undefined;
 }
 
-function mayGoOffline(system: System): boolean {
+function mayGoOffline(system: ProfiledSystem): boolean {
   return reasonToStayOnline(system) === undefined;
 }
 
-function canPerform(system: System, { kind, client, room }: RaceOperation): boolean {
+function canPerform(system: ProfiledSystem, { kind, client, room }: RaceOperation): boolean {
   const node = system.node(client);
   if (node === undefined) return false;
   if (kind === 'join' || kind === 'leave') return mayGoOffline(system) && node.hasDelivered;
@@ -78,7 +78,7 @@ function canPerform(system: System, { kind, client, room }: RaceOperation): bool
   return node.requests.includes(kind) && (kind === 'read' || sends);
 }
 
-function haveSameServers({ profile }: System, one: string, other: string): boolean {
+function haveSameServers({ profile }: ProfiledSystem, one: string, other: string): boolean {
   const serversOf = (client: string) => profile.links.flatMap(([from, to]) => (from === client ? to : [])).sort();
   return serversOf(one).join() === serversOf(other).join();
 }
@@ -88,7 +88,7 @@ interface RaceVariant extends Pick<RacePlan, 'first' | 'second'> {
 }
 
 /** If no client is the wanted partner, any other one takes its place. Failing that, a client sends twice at once. */
-function variantsOf(system: System, [firstKind, secondKind, partners]: Pair): readonly RaceVariant[] {
+function variantsOf(system: ProfiledSystem, [firstKind, secondKind, partners]: Pair): readonly RaceVariant[] {
   const room = system.senders[0]?.room ?? '';
   const able = (kind: RaceOperationKind) =>
     system
@@ -110,17 +110,17 @@ function variantsOf(system: System, [firstKind, secondKind, partners]: Pair): re
 }
 
 /** Two rooms may share a sequence, a cache or a connection. All other pairs hold an operation in the first room. */
-function inTwoRooms({ senders: [sender], secondRoom: [other] }: System): readonly RaceVariant[] {
+function inTwoRooms({ senders: [sender], secondRoom: [other] }: ProfiledSystem): readonly RaceVariant[] {
   if (sender === undefined || other === undefined) return [];
   return [{ label: 'two-rooms', first: { kind: 'send', ...other }, second: { kind: 'send', ...sender } }];
 }
 
-function allVariants(system: System): readonly RaceVariant[] {
+function allVariants(system: ProfiledSystem): readonly RaceVariant[] {
   return [...pairs.flatMap((pair) => variantsOf(system, pair)), ...inTwoRooms(system)];
 }
 
 /** Locks need single steps, so only two pairs hold them, and only after the smoke tests. */
-function holdsLocks(system: System, { label }: RaceVariant): boolean {
+function holdsLocks(system: ProfiledSystem, { label }: RaceVariant): boolean {
   const variants = (['send', 'join'] as const).flatMap((first) => variantsOf(system, [first, 'send', ['near']]));
   return variants.some((variant) => variant.label === label);
 }
@@ -138,7 +138,7 @@ function writeRace(
 }
 
 /** `Gaps` already names the operations that no client implements, and the user has chosen the fault classes. */
-export function omittedRaces(system: System): readonly string[] {
+export function omittedRaces(system: ProfiledSystem): readonly string[] {
   if (!system.allows('disconnects')) return [];
   const kinds = new Set(allVariants(system).map(({ first }) => first.kind));
   if (!kinds.has('join'))

@@ -6,7 +6,7 @@ import { type Nodes, namesIn, targetOf } from '../../../scenario/values/targets.
 import { isPage } from '../pages.ts';
 import type { ProfiledNode, Step } from '../profile.ts';
 import type { Trigger } from '../script.ts';
-import type { System } from './system.ts';
+import type { ProfiledSystem } from './system.ts';
 
 export interface Subject {
   /** The target's part of the test name: `db2` in `crashes/db2`. */
@@ -76,13 +76,16 @@ export function namedInstancesOf(instances: readonly ProfiledNode[]): readonly P
  * Returns a target for the current leader of these instances. A replicated program is assumed to have one if it syncs
  * files while it handles messages.
  */
-function leaderAmong(instances: readonly ProfiledNode[], system: System): Subject | undefined {
+function leaderAmong(instances: readonly ProfiledNode[], system: ProfiledSystem): Subject | undefined {
   const { program, syncs } = itemAt(instances, 0);
   return syncs && system.isReplicated(program) ? instanceAtWork(instances, leaderOf(namesOf(instances))) : undefined;
 }
 
 /** Returns the targets in each server program: its leader if it has one, and its named instances. */
-export function servers(system: System, applies: (node: ProfiledNode) => boolean = () => true): readonly Subject[] {
+export function servers(
+  system: ProfiledSystem,
+  applies: (node: ProfiledNode) => boolean = () => true,
+): readonly Subject[] {
   const nodes = [...system.servers, ...system.peers];
   return programsOf(nodes.filter(applies)).flatMap((instances) => {
     const leader = leaderAmong(instances, system);
@@ -94,7 +97,7 @@ export function servers(system: System, applies: (node: ProfiledNode) => boolean
   });
 }
 
-export function disks(system: System): readonly Subject[] {
+export function disks(system: ProfiledSystem): readonly Subject[] {
   return servers(system, ({ usesDisk }) => usesDisk);
 }
 
@@ -106,7 +109,7 @@ function group(label: string, nodes: readonly ProfiledNode[], hasClient = false)
 }
 
 /** Returns one target for all servers, and one for all peers. A group with fewer than two nodes is left out. */
-export function allServers(system: System): readonly Subject[] {
+export function allServers(system: ProfiledSystem): readonly Subject[] {
   return [...group('all-servers', system.servers), ...group('all-peers', system.peers)];
 }
 
@@ -114,7 +117,7 @@ export function allServers(system: System): readonly Subject[] {
  * Targets as many servers, or peers, as the fault model lets fail at once. Returns no target if that is all of them or
  * only one, because other targets cover those cases.
  */
-export function mostServers({ servers, peers, failures }: System): readonly Subject[] {
+export function mostServers({ servers, peers, failures }: ProfiledSystem): readonly Subject[] {
   return [servers, peers].flatMap((all) => {
     const names = failures.mostOf(namesOf(all));
     const nodes = all.filter(({ name }) => names.includes(name));
@@ -123,7 +126,7 @@ export function mostServers({ servers, peers, failures }: System): readonly Subj
 }
 
 /** Returns the servers whose program no client talks to, including the `reliable` ones. */
-export function backEndNodes(system: System): readonly ProfiledNode[] {
+export function backEndNodes(system: ProfiledSystem): readonly ProfiledNode[] {
   const clients = system.profile.nodes.filter(({ isClient }) => isClient);
   const isFront = ({ program }: ProfiledNode) =>
     system.instancesOf(program).some((instance) => clients.some(({ name }) => system.areLinked(name, instance)));
@@ -131,14 +134,14 @@ export function backEndNodes(system: System): readonly ProfiledNode[] {
 }
 
 /** Returns one target for the back ends that faults may hit, if there are at least two. */
-export function backEnds(system: System): readonly Subject[] {
+export function backEnds(system: ProfiledSystem): readonly Subject[] {
   return group(
     'back-ends',
     backEndNodes(system).filter(({ isReliable }) => !isReliable),
   );
 }
 
-export function allClients(system: System): readonly Subject[] {
+export function allClients(system: ProfiledSystem): readonly Subject[] {
   return group('all-clients', system.clients, true);
 }
 
@@ -146,7 +149,10 @@ export function allClients(system: System): readonly Subject[] {
  * Returns, for each client program, the instances that faults should hit. The program's first sender is left out unless
  * it is the only instance.
  */
-function victimsOf(system: System, applies: (node: ProfiledNode) => boolean): readonly (readonly ProfiledNode[])[] {
+function victimsOf(
+  system: ProfiledSystem,
+  applies: (node: ProfiledNode) => boolean,
+): readonly (readonly ProfiledNode[])[] {
   const isFirstSender = ({ name, program }: ProfiledNode) =>
     system.oneSender.find(({ client }) => system.node(client)?.program === program)?.client === name;
   return programsOf(system.clients.filter(applies)).map((instances) => {
@@ -161,19 +167,25 @@ export function clientSubject(nodes: readonly ProfiledNode[]): Subject {
 }
 
 /** Returns one target per client program. Each has several clients, because one client's fault may harm another. */
-export function clients(system: System, applies: (node: ProfiledNode) => boolean = () => true): readonly Subject[] {
+export function clients(
+  system: ProfiledSystem,
+  applies: (node: ProfiledNode) => boolean = () => true,
+): readonly Subject[] {
   return victimsOf(system, applies).map(clientSubject);
 }
 
 /** Targets the last of each program's `victimsOf`. If the program has three clients, that client only receives. */
-export function oneClient(system: System, applies: (node: ProfiledNode) => boolean = () => true): readonly Subject[] {
+export function oneClient(
+  system: ProfiledSystem,
+  applies: (node: ProfiledNode) => boolean = () => true,
+): readonly Subject[] {
   return victimsOf(system, applies).map((nodes) => clientSubject(nodes.slice(-1)));
 }
 
 /**
  * Targets one browser client of each program, preferably one that sends. Client and link faults hit that client too.
  */
-export function pages(system: System): readonly Subject[] {
+export function pages(system: ProfiledSystem): readonly Subject[] {
   const sends = ({ name }: ProfiledNode) => system.senders.some(({ client }) => client === name);
   return victimsOf(system, isPage).map((nodes) => clientSubject([nodes.find(sends) ?? itemAt(nodes, 0)]));
 }
@@ -187,7 +199,7 @@ export function hasCallback({ requests }: ProfiledNode): boolean {
  * because any of them may get the jobs, and one that works would hide the others. An error may end the process, so a
  * peer is a target only if the model lets it restart.
  */
-export function handlers(system: System): readonly Subject[] {
+export function handlers(system: ProfiledSystem): readonly Subject[] {
   const mayRestart = system.scenario.model.failures === 'crash-recovery';
   const applies = (node: ProfiledNode) => hasCallback(node) && (mayRestart || !node.isPeer);
   if (!system.isQueue) return oneClient(system, applies);
@@ -200,7 +212,7 @@ export function handlers(system: System): readonly Subject[] {
  * Targets the consumers of a work queue, which count as part of the service. Under traffic, the fault hits a consumer
  * that has just received a job.
  */
-export function workers(system: System): readonly Subject[] {
+export function workers(system: ProfiledSystem): readonly Subject[] {
   const consumers = system.clients.filter(({ hasDelivered }) => system.isQueue && hasDelivered);
   const from = namesOf(system.profile.nodes.filter(({ isClient }) => !isClient));
   return programsOf(consumers).map((instances) => {
@@ -210,7 +222,7 @@ export function workers(system: System): readonly Subject[] {
 }
 
 /** Returns all nodes that faults may hit, grouped by program. */
-function linkEndsOf(system: System): readonly ProfiledNode[] {
+function linkEndsOf(system: ProfiledSystem): readonly ProfiledNode[] {
   return programsOf([...new Set([...system.servers, ...system.peers, ...system.clients])]).flat();
 }
 
@@ -218,7 +230,7 @@ function linkEndsOf(system: System): readonly ProfiledNode[] {
  * Returns a target for each direction of each link. A client may connect to a different server instance in each run, so
  * its link covers all instances. Each client program gets one link, with the clients that `clients()` selects.
  */
-export function directedLinks(system: System): readonly Subject[] {
+export function directedLinks(system: ProfiledSystem): readonly Subject[] {
   const victims = clients(system);
   const nodes = linkEndsOf(system);
   const pairs = nodes.flatMap((from) =>
@@ -252,13 +264,13 @@ export function directedLinks(system: System): readonly Subject[] {
  * Changes a link target so that tests with traffic hit the links between the current leader and the other instances. A
  * link between two followers may be idle.
  */
-function withLeader(link: Subject, system: System): Subject {
+function withLeader(link: Subject, system: ProfiledSystem): Subject {
   const program = defined(link.program, 'the program of a link');
   const subject = { ...link, target: 'it', peer: program };
   return { ...link, atWork: { trigger: leaderOf(system.instancesOf(program)), subject } };
 }
 
-export function undirectedLinks(system: System): readonly Subject[] {
+export function undirectedLinks(system: ProfiledSystem): readonly Subject[] {
   const ends = linkEndsOf(system);
   const placeOf = (nodes: Nodes = []) => ends.findIndex(({ name }) => name === [nodes].flat()[0]);
   return directedLinks(system).filter(({ target, peer }) => placeOf(target) < placeOf(peer));
@@ -269,7 +281,7 @@ export function undirectedLinks(system: System): readonly Subject[] {
  * carries no messages may have no connection at all, so it is instead marked `isRepeat`, which keeps it out of the
  * smoke tests.
  */
-export function withBytesUnderWay(link: Subject, system: System): Subject {
+export function withBytesUnderWay(link: Subject, system: ProfiledSystem): Subject {
   const aimed = system.profile.messageSteps.flatMap((step) => {
     const isOnConnection = step.event.kind === 'sent' && step.event.packet === 'data';
     const subject = isOnConnection ? atStep(link, step, system) : undefined;
@@ -286,7 +298,7 @@ export function withBytesUnderWay(link: Subject, system: System): Subject {
  * step does not happen on `subject`. Also returns undefined for a further instance of a program (`isRepeat`), because
  * the first instance's test already covers the step on all instances.
  */
-export function atStep(subject: Subject, step: Step, system: System): Subject | undefined {
+export function atStep(subject: Subject, step: Step, system: ProfiledSystem): Subject | undefined {
   const { target, peer, program, isRepeat } = subject;
   const hasProgram = (end: Nodes) => [end].flat().some((name) => system.node(name)?.program === step.program);
   if (isRepeat) return undefined;

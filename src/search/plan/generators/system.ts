@@ -44,7 +44,7 @@ const maxSendersPerProgram = 2;
  */
 const maxSendingPeers = 3;
 
-export class System {
+export class ProfiledSystem {
   readonly scenario: Scenario;
   readonly profile: Profile;
   readonly stated: Stated;

@@ -6,7 +6,7 @@ import { affordableTimers, largeBytesOf, maxLargeBytes, silencesUs, sweepOf } fr
 import { smallBytes } from '../profile.ts';
 import { type Context, defineTraffic, once, onceIf } from './define.ts';
 import { races } from './races.ts';
-import type { System } from './system.ts';
+import type { ProfiledSystem } from './system.ts';
 
 /**
  * The pause before the last message of the test `single-messages`. Profiling measures the cost of an idle system during
@@ -49,7 +49,7 @@ export const largeMessages = defineTraffic({
   },
 });
 
-export function maxBytesOf({ stated, scenario }: System): number {
+export function maxBytesOf({ stated, scenario }: ProfiledSystem): number {
   return stated.size ? scenario.workload.sizeBytes.max : Number.POSITIVE_INFINITY;
 }
 
@@ -60,7 +60,7 @@ const hugeBytes = 4_300_000;
  * Returns growing sizes above `fromBytes` and within the scenario's range, and always the largest. They are not aimed
  * at common limits, because bugs lie just below a limit as often as above it.
  */
-function sizesBetween(fromBytes: number, toBytes: number, system: System): readonly number[] {
+function sizesBetween(fromBytes: number, toBytes: number, system: ProfiledSystem): readonly number[] {
   const { stepPercent } = sweepOf(system.profile);
   const minBytes = Math.max(fromBytes, system.stated.size ? system.scenario.workload.sizeBytes.min : 0);
   const sizes: number[] = [];
@@ -75,7 +75,7 @@ function sizesBetween(fromBytes: number, toBytes: number, system: System): reado
 /** A shorter message body is too small for a word with special characters. */
 const minTextBytes = 8;
 
-function takesOtherTexts(system: System): boolean {
+function takesOtherTexts(system: ProfiledSystem): boolean {
   return !system.stated.alphabet && maxBytesOf(system) >= minTextBytes;
 }
 

@@ -5,11 +5,11 @@
 import type { CutShape, FaultAction, FaultRule, Range, Target } from '../../../scenario/index.ts';
 import type { RandomStream } from '../../../simulator/random/index.ts';
 import { atLeastNone, rangeUs } from '../drawn.ts';
-import type { Profile } from './profile.ts';
+import type { ProtocolProfile } from './profile.ts';
 
 export interface RuleContext {
   readonly random: RandomStream;
-  readonly profile: Profile;
+  readonly profile: ProtocolProfile;
   readonly unitUs: number;
   /** The length of the attack. */
   readonly durationUs: number;

@@ -10,11 +10,11 @@ import type { ChaosInput } from '../input.ts';
 import { adversaryRulesOf } from './adversary-rules.ts';
 import { drawSettings, drawTopology } from './cluster.ts';
 import { drawClocks, drawDisk, drawLatencies, drawNetwork } from './environment.ts';
-import type { Profile } from './profile.ts';
+import type { ProtocolProfile } from './profile.ts';
 import type { SeedClasses } from './seeds.ts';
 import { drawSwarmConfig, type SwarmConfig } from './swarm.ts';
 import { drawOperations, drawWorkload } from './workload.ts';
-import { type Cluster, maxAttackUnits, statedCluster, timeLimitsOf, tryCluster } from './world.ts';
+import { maxAttackUnits, type ProfiledCluster, statedCluster, timeLimitsOf, tryCluster } from './world.ts';
 
 /** @throws SetupError if the user's scenario does not fit the protocol. */
 export function drawWorld(random: RandomStream, input: ChaosInput, classes: SeedClasses): Case {
@@ -45,7 +45,7 @@ export function drawWorld(random: RandomStream, input: ChaosInput, classes: Seed
   });
 }
 
-function survivesLostReplicas({ scenario }: Profile): boolean {
+function survivesLostReplicas({ scenario }: ProtocolProfile): boolean {
   return scenario.model.lost === 'minority' && scenario.topology.replicas >= 3;
 }
 
@@ -59,7 +59,7 @@ const attempts = 6;
  * Draws clusters until one is valid. The protocol may reject a topology or settings, and the scenario may name nodes
  * that a small cluster lacks.
  */
-function drawCluster(random: RandomStream, input: ChaosInput, swarm: SwarmConfig): Cluster {
+function drawCluster(random: RandomStream, input: ChaosInput, swarm: SwarmConfig): ProfiledCluster {
   for (let attempt = 0; attempt < 2 * attempts; attempt++) {
     const sized = withDrawn(input, caseOf(input.scenario), {
       topology: attempt < attempts ? drawTopology(random.fork(`topology ${attempt}`), input, swarm) : {},

@@ -7,7 +7,7 @@ import type { LatencyPlan } from '../../../scenario/index.ts';
 import type { RandomStream } from '../../../simulator/random/index.ts';
 import { type Drawn, type DrawnSection, rangeUs, roundedUs } from '../drawn.ts';
 import type { ChaosInput } from '../input.ts';
-import type { Profile } from './profile.ts';
+import type { ProtocolProfile } from './profile.ts';
 import type { Feature, SwarmConfig } from './swarm.ts';
 
 /** Latencies are drawn before the profiling run, because they decide the timing of the protocol. */
@@ -35,7 +35,7 @@ const overloadedDisk = quantiles(200, 3_000, 100_000, 200_000);
 
 export function drawNetwork(
   random: RandomStream,
-  profile: Profile,
+  profile: ProtocolProfile,
   { features, allows }: SwarmConfig,
   { scenario, statedKeys }: ChaosInput,
 ): Drawn {
@@ -71,7 +71,7 @@ export function drawNetwork(
 /** Draws only the disk errors that every protocol must survive. */
 export function drawDisk(
   random: RandomStream,
-  { usesDisks }: Profile,
+  { usesDisks }: ProtocolProfile,
   { features }: SwarmConfig,
 ): DrawnSection<'disk'> {
   if (!usesDisks) return {};

@@ -20,13 +20,13 @@ import { AllowedFailures } from '../model.ts';
 import type { Sender } from '../script.ts';
 import { Script } from '../script.ts';
 import type { LargeSize, Rung } from './large-sizes.ts';
-import type { Profile } from './profile.ts';
+import type { ProtocolProfile } from './profile.ts';
 
 export interface LargeScriptOptions {
   readonly random: RandomStream;
   readonly rung: Rung;
   /** Of the small cluster, whose nodes the large one has too. */
-  readonly profile: Profile;
+  readonly profile: ProtocolProfile;
   /** Up to three members of the largest room. */
   readonly talkers: readonly Sender[];
   /** Those who send in the worlds of `rooms` and `senders`: one for each room, or one for each message of the burst. */
@@ -35,7 +35,7 @@ export interface LargeScriptOptions {
   readonly hasMoreMessages: boolean;
   /** The time between two messages, if the scenario states it. */
   readonly statedGapUs: number | undefined;
-  readonly sizeBytes: Profile['scenario']['workload']['sizeBytes'];
+  readonly sizeBytes: ProtocolProfile['scenario']['workload']['sizeBytes'];
   /** Whether the model and the scenario allow a fault. */
   allows(fault: string): boolean;
 }
@@ -174,7 +174,7 @@ class LargeFaults {
   readonly #options: LargeScriptOptions;
   readonly #random: RandomStream;
   /** The servers and the peers that may fail. */
-  readonly #servers: Profile['nodes'];
+  readonly #servers: ProtocolProfile['nodes'];
   readonly #failures: AllowedFailures;
   /** The nodes that are away during the large traffic. */
   readonly #absent: string[] = [];
@@ -251,7 +251,7 @@ class LargeFaults {
   }
 
   /** Whether a majority of the node's group remains without it. */
-  #hasSpare(node: Profile['nodes'][number]): boolean {
+  #hasSpare(node: ProtocolProfile['nodes'][number]): boolean {
     const group = failureGroupOf({ spec: node });
     return this.#servers.filter((spec) => failureGroupOf({ spec }) === group).length >= 3;
   }

@@ -17,7 +17,7 @@ import type { Script, Sender } from '../script.ts';
 import { withTest } from '../script-steps.ts';
 import { largeScriptOf } from './large-script.ts';
 import { describeRung, type LargeSeed, type Rung, seedOfRung } from './large-sizes.ts';
-import type { Profile } from './profile.ts';
+import type { ProtocolProfile } from './profile.ts';
 import { smallCluster } from './small-worlds.ts';
 import { timeLimitsOf } from './world.ts';
 
@@ -82,7 +82,12 @@ export function largeWorld(input: ChaosInput, seed: LargeSeed, rung = seed.rung)
 
 type BurstShape = (typeof burstShapes)[number];
 
-function topologyOf({ size, count }: Rung, shape: BurstShape, small: Profile, input: ChaosInput): Case['topology'] {
+function topologyOf(
+  { size, count }: Rung,
+  shape: BurstShape,
+  small: ProtocolProfile,
+  input: ChaosInput,
+): Case['topology'] {
   const fewest = small.scenario.topology.clients;
   const clients = Math.max(fewest, count);
   if (size === 'members') return { clients };

@@ -19,7 +19,7 @@ import type { ChaosInput } from '../input.ts';
 import { machinesOf } from '../model.ts';
 
 /** Everything that `chaos` knows about a protocol in one cluster. */
-export interface Profile {
+export interface ProtocolProfile {
   readonly protocol: SystemUnderTest;
   /** The cluster, without generated faults. */
   readonly scenario: Scenario;
@@ -78,7 +78,7 @@ const minFailoverUs = 20_000;
 const maxTimerUs = 5_000_000;
 
 /** @throws SetupError if the protocol rejects the cluster. */
-export function measureProfile(input: ChaosInput, cluster: Case): Profile {
+export function measureProfile(input: ChaosInput, cluster: Case): ProtocolProfile {
   const { code: protocol, onProgress } = input;
   const scenario = scenarioOfRun({ system: input, case: cluster });
   // If the protocol elects leaders, keep the crashed leader down long enough to force a failover. After a quick restart

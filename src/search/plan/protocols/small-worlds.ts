@@ -16,14 +16,14 @@ import { isAllowed, minPeersOf } from '../model.ts';
 import { adversaryRulesOf, kindGates, latePackets, linkGates, quickRestarts, rot, wipes } from './adversary-rules.ts';
 import { drawSettings } from './cluster.ts';
 import { metro, quantiles } from './environment.ts';
-import type { Profile } from './profile.ts';
+import type { ProtocolProfile } from './profile.ts';
 import { drawAdversaryCommands } from './workload.ts';
 import {
-  type Cluster,
   hasOnlyPeers,
   keepsServerCounts,
   longestUnitUs,
   maxAttackUnits,
+  type ProfiledCluster,
   statedCluster,
   timeLimitsOf,
   tryCluster,
@@ -111,14 +111,14 @@ export function smallWorld(random: RandomStream, input: ChaosInput, nth: number)
 }
 
 /** A cluster of three servers or peers, with fast links or slow ones. @throws SetupError like `smallWorld`. */
-export function smallCluster(random: RandomStream, input: ChaosInput): Cluster {
+export function smallCluster(random: RandomStream, input: ChaosInput): ProfiledCluster {
   return clusterOf(random.oneOf([0, 0, 2]), input);
 }
 
-const knownClusters = new WeakMap<Scenario, Map<number, Cluster>>();
+const knownClusters = new WeakMap<Scenario, Map<number, ProfiledCluster>>();
 
-function clusterOf(index: number, input: ChaosInput): Cluster {
-  const known = getOrCreate(knownClusters, input.scenario, () => new Map<number, Cluster>());
+function clusterOf(index: number, input: ChaosInput): ProfiledCluster {
+  const known = getOrCreate(knownClusters, input.scenario, () => new Map<number, ProfiledCluster>());
   return getOrCreate(known, index, () => {
     const { latencies, ...sizes } = itemAt(smallWorlds, index);
     const size = input.scenario.model.failures === 'crash-stop' ? (sizes.crashStopSize ?? sizes.size) : sizes.size;
@@ -129,7 +129,7 @@ function clusterOf(index: number, input: ChaosInput): Cluster {
 }
 
 /** A short run fills a window or takes a snapshot only if the limits are small. These also slow a protocol down. */
-function withSmallLimits(random: RandomStream, cluster: Cluster, input: ChaosInput): Cluster {
+function withSmallLimits(random: RandomStream, cluster: ProfiledCluster, input: ChaosInput): ProfiledCluster {
   const settings = drawSettings(random, input.code, true);
   if (Object.keys(settings).length === 0 || random.chance(50)) return cluster;
   return tryCluster(withDrawn(input, cluster.case, { settings }), {}, input) ?? cluster;
@@ -152,13 +152,13 @@ function topologyOf(size: number, input: ChaosInput): Case['topology'] {
  * Draws the adversary's unit of time. Virtual time costs nothing while a protocol is silent, so such a protocol also
  * gets faults that outlast a timer which only a fault starts. If it retransmits, long faults are costly after all.
  */
-function drawUnitUs(random: RandomStream, { isSilent, usesTimers, timeoutUs }: Profile): number {
+function drawUnitUs(random: RandomStream, { isSilent, usesTimers, timeoutUs }: ProtocolProfile): number {
   if (isSilent) return random.logUniform(1_000, usesTimers ? Math.min(longestUnitUs, 100 * timeoutUs) : longestUnitUs);
   return random.chance(85) ? timeoutUs : random.logUniform(timeoutUs / 3, 3 * timeoutUs);
 }
 
 /** The adversary sends the messages, unless the scenario states their number or their rate, or its rooms are empty. */
-function drawMessages(random: RandomStream, profile: Profile, unitUs: number, input: ChaosInput) {
+function drawMessages(random: RandomStream, profile: ProtocolProfile, unitUs: number, input: ChaosInput) {
   const { scenario, protocol, isSilent, timeoutUs, eventGapUs } = profile;
   const { workload: stated, limits, topology } = scenario;
   const { statedKeys } = input;

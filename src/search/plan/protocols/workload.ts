@@ -11,7 +11,7 @@ import { fraction } from '../../../scenario/values/units.ts';
 import type { RandomStream } from '../../../simulator/random/index.ts';
 import { type DrawnSection, rangeUs } from '../drawn.ts';
 import type { ChaosInput } from '../input.ts';
-import type { Profile } from './profile.ts';
+import type { ProtocolProfile } from './profile.ts';
 import { commandsOf, type SwarmConfig } from './swarm.ts';
 
 /** Limits the workload to about this many simulator events, so a protocol with many heartbeats gets a shorter run. */
@@ -23,7 +23,7 @@ const maxProfiledEvents = 4_000;
  */
 export function drawWorkload(
   random: RandomStream,
-  { protocol, scenario, failoverUs, broadcastUs, eventGapUs }: Profile,
+  { protocol, scenario, failoverUs, broadcastUs, eventGapUs }: ProtocolProfile,
   { features, isPeerToPeer }: SwarmConfig,
   { statedKeys }: ChaosInput,
 ): { readonly workload: DrawnSection<'workload'>; readonly durationUs: number } {
@@ -71,7 +71,7 @@ type Command = Case['adversary']['commands'][number];
  */
 export function drawOperations(
   random: RandomStream,
-  profile: Profile,
+  profile: ProtocolProfile,
   swarm: SwarmConfig,
   durationUs: number,
 ): readonly PlannedOperation[] {
@@ -104,7 +104,7 @@ const maxCommandedNodes = 9;
 const drawsPerCommand = 6;
 
 /** Draws the commands that the adversary may give: those that need no further operation after them. */
-export function drawAdversaryCommands(random: RandomStream, profile: Profile): readonly Command[] {
+export function drawAdversaryCommands(random: RandomStream, profile: ProtocolProfile): readonly Command[] {
   const commands: Command[] = [];
   for (const group of commandGroupsOf(profile.protocol.commands)) {
     const specs = commandsOf(profile.protocol, group).filter(({ followedBy }) => followedBy === undefined);
@@ -134,8 +134,8 @@ function drawCount(random: RandomStream, spec: CommandSpec, { commands }: SwarmC
 interface CommandContext {
   readonly hasRot: boolean;
   readonly random: RandomStream;
-  readonly node: Profile['nodes'][number];
-  readonly profile: Profile;
+  readonly node: ProtocolProfile['nodes'][number];
+  readonly profile: ProtocolProfile;
 }
 
 /** Returns the command as an operation. If it creates a room, a client also joins that room and sends to it. */
@@ -196,7 +196,7 @@ function drawReplicas(context: CommandContext): readonly boolean[] {
   return replicas.map((replica) => random.chance(percent) || replica === chosen);
 }
 
-function replicasOf({ node, profile }: CommandContext): Profile['nodes'] {
+function replicasOf({ node, profile }: CommandContext): ProtocolProfile['nodes'] {
   if (node.isPeer) return profile.nodes.filter(({ isPeer }) => isPeer);
   return profile.nodes.filter(({ role, shard = 1 }) => role === 'replica' && shard === (node.shard ?? 1));
 }

@@ -5,15 +5,15 @@ import { type Case, caseOf, type Scenario } from '../../../scenario/index.ts';
 import { type Drawn, roundedUs, withDrawn } from '../drawn.ts';
 import { type ChaosInput, scenarioIfFitting } from '../input.ts';
 import { machinesOf } from '../model.ts';
-import { measureProfile, type Profile } from './profile.ts';
+import { measureProfile, type ProtocolProfile } from './profile.ts';
 
-export interface Cluster {
+export interface ProfiledCluster {
   readonly case: Case;
-  readonly profile: Profile;
+  readonly profile: ProtocolProfile;
 }
 
 /** Profiles the cluster of `sized` with these latencies. Undefined if it does not fit the scenario or the protocol. */
-export function tryCluster(sized: Case, latencies: Drawn, input: ChaosInput): Cluster | undefined {
+export function tryCluster(sized: Case, latencies: Drawn, input: ChaosInput): ProfiledCluster | undefined {
   const cluster = profiled(withDrawn(input, sized, latencies), input);
   // If the cluster did not recover from the profiling run's crash, try again without the drawn latencies. The
   // protocol's timeouts may just be too short for slow links or disks, which is not a bug.
@@ -21,17 +21,17 @@ export function tryCluster(sized: Case, latencies: Drawn, input: ChaosInput): Cl
 }
 
 /** The cluster that the user has written. @throws SetupError if it does not fit the protocol. */
-export function statedCluster(input: ChaosInput): Cluster {
+export function statedCluster(input: ChaosInput): ProfiledCluster {
   const stated = caseOf(input.scenario);
   return profiled(stated, input) ?? { case: stated, profile: measureProfile(input, stated) };
 }
 
 /** A scenario that fixes its topology and settings yields few different clusters, so their profiles are cached. */
-const knownClusters = new WeakMap<Scenario, Map<string, Cluster>>();
+const knownClusters = new WeakMap<Scenario, Map<string, ProfiledCluster>>();
 const maxKnownClusters = 200;
 
-function profiled(given: Case, input: ChaosInput): Cluster | undefined {
-  const known = getOrCreate(knownClusters, input.scenario, () => new Map<string, Cluster>());
+function profiled(given: Case, input: ChaosInput): ProfiledCluster | undefined {
+  const known = getOrCreate(knownClusters, input.scenario, () => new Map<string, ProfiledCluster>());
   const key = JSON.stringify([given.topology, given.settings, given.network, given.disk]);
   if (known.has(key)) return known.get(key);
   if (scenarioIfFitting(input, given) === undefined) return undefined;
@@ -69,7 +69,7 @@ const deadlineFailovers = 40;
  * The time limits for a workload that lasts `durationUs`. A backoff that doubles during a fault may take as long again
  * after it, and a fixed backoff may be as long as the longest unit of time.
  */
-export function timeLimitsOf({ scenario, failoverUs }: Profile, durationUs: number) {
+export function timeLimitsOf({ scenario, failoverUs }: ProtocolProfile, durationUs: number) {
   const deadlineUs = Math.max(longestUnitUs, 2 * durationUs, deadlineFailovers * failoverUs);
   const withinUs = roundedUs(deadlineUs);
   const longestUs = 2 * durationUs + 10 * deadlineUs;

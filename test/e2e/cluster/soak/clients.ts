@@ -1,7 +1,7 @@
 /** The clients of a soak test. They share a process and a history file, so their lines are in real-time order. */
 import { randomInt } from 'node:crypto';
 import { type ChatClient, connect } from '../../../../src/cluster/client/index.ts';
-import type { Config } from '../../../../src/cluster/config.ts';
+import type { ClusterConfig } from '../../../../src/cluster/config.ts';
 import type { HistoryFile } from '../../../../src/cluster/history.ts';
 import { makeMessage, type Protocol } from '../../../../src/contract/index.ts';
 
@@ -19,11 +19,11 @@ export class SoakClients {
   /** The ids of all messages that were acknowledged or delivered. Every user must get them. */
   readonly #expected = new Set<string>();
   readonly #clients: ChatClient[] = [];
-  readonly #config: Config;
+  readonly #config: ClusterConfig;
   readonly #history: HistoryFile;
   readonly #protocol: Protocol | undefined;
 
-  constructor(config: Config, history: HistoryFile, protocol: Protocol | undefined) {
+  constructor(config: ClusterConfig, history: HistoryFile, protocol: Protocol | undefined) {
     this.#config = config;
     this.#history = history;
     this.#protocol = protocol;

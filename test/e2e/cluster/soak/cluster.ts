@@ -1,7 +1,7 @@
 import { dirname, join } from 'node:path';
 import { readText } from '../../../../src/base/files/read.ts';
 import { writeAtomically } from '../../../../src/base/files/write.ts';
-import type { Config } from '../../../../src/cluster/config.ts';
+import type { ClusterConfig } from '../../../../src/cluster/config.ts';
 import { privateFileMode } from '../../../../src/cluster/disk.ts';
 import { type ServerProcess, spawnServer } from '../../../../src/cluster/local.ts';
 import { TcpProxy } from './proxy.ts';
@@ -19,12 +19,12 @@ export class SoakCluster {
   /** The servers that listen, paused or not. */
   readonly running = new Map<string, ServerProcess>();
   readonly #processes = new Set<ServerProcess>();
-  readonly #config: Config;
+  readonly #config: ClusterConfig;
   readonly #args: readonly string[];
   readonly #log: (line: string) => void;
 
   /** `args` are further options of `tutti cluster serve`. */
-  constructor(config: Config, args: readonly string[], log: (line: string) => void) {
+  constructor(config: ClusterConfig, args: readonly string[], log: (line: string) => void) {
     this.names = Object.keys(config.nodes);
     this.#config = config;
     this.#args = args;

@@ -8,7 +8,7 @@ import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { exists, readCompleteLines } from '../../../../src/base/files/read.ts';
 import { appendText, writeAtomically } from '../../../../src/base/files/write.ts';
-import { type Config, readConfig } from '../../../../src/cluster/config.ts';
+import { type ClusterConfig, readConfig } from '../../../../src/cluster/config.ts';
 import { privateFileMode } from '../../../../src/cluster/disk.ts';
 import { HistoryFile } from '../../../../src/cluster/history.ts';
 import { ensureLocalCluster } from '../../../../src/cluster/local.ts';
@@ -58,7 +58,7 @@ export async function soak(options: SoakOptions): Promise<SoakResult> {
 }
 
 class Soak {
-  readonly #config: Config;
+  readonly #config: ClusterConfig;
   readonly #options: SoakOptions;
   readonly #log: string;
   readonly #clientHistory: HistoryFile;
@@ -69,7 +69,7 @@ class Soak {
   #faultsMs = 0;
   #hasHistoryFailed = false;
 
-  constructor(config: Config, options: SoakOptions) {
+  constructor(config: ClusterConfig, options: SoakOptions) {
     const { folder, mutant } = options;
     this.#config = config;
     this.#options = options;

@@ -4,7 +4,7 @@ import { isMainThread } from 'node:worker_threads';
 import { afterEach, describe, expect, it, vi } from 'vitest';
 import { replay } from '../../../../src/api/index.ts';
 import { InputError } from '../../../../src/api/inputs.ts';
-import { type RunRequest, runScenarios } from '../../../../src/cli/commands/run.ts';
+import { type RunCommandOptions, runScenarios } from '../../../../src/cli/commands/run.ts';
 import { type ReportJson, reportSchema } from '../../../../src/report/index.ts';
 import { checksum } from '../../../../src/search/totals/aggregates.ts';
 import { failing, forgets, powerLoss } from '../../../support/failures.ts';
@@ -99,7 +99,7 @@ describe('tutti run', () => {
   });
 
   it('exits with 4 if the first of several seeds gives another result when repeated', async () => {
-    const given: RunRequest = { protocol: 'test/support/fixtures/protocols/counts-boots.ts', seeds: '3' };
+    const given: RunCommandOptions = { protocol: 'test/support/fixtures/protocols/counts-boots.ts', seeds: '3' };
     const { terminal, printed } = fakeTerminal();
     expect(await runScenarios([fileWith(small)], given, terminal)).toBe(4);
     expect(printed.join('\n')).toMatch(/seed 1 runs differently.*\n\? small is inconclusive/s);
@@ -125,7 +125,7 @@ describe('tutti run', () => {
   });
 
   it('gives the same result for a seed, alone or in a batch', async () => {
-    const digestOf = async (given: RunRequest) => {
+    const digestOf = async (given: RunCommandOptions) => {
       const { terminal, printed } = fakeTerminal();
       const protocol = 'test/support/fixtures/protocols/counts-boots.ts';
       await runScenarios([fileWith(small)], { ...given, protocol, json: true }, terminal);
@@ -215,7 +215,7 @@ describe('tutti run', () => {
     ['no such mutant', { mutant: 'ack-before-sink' }, 'no mutant "ack-before-sink"; did you mean "ack-before-sync"?'],
     ['no such file', { protocol: './nowhere.ts' }, 'there is no such file'],
     ['a wrong setting', { set: ['network.los=1%'] }, 'did you mean "network.loss"?'],
-  ])('refuses %s', async (_, given: RunRequest, message) => {
+  ])('refuses %s', async (_, given: RunCommandOptions, message) => {
     const { terminal } = fakeTerminal();
     const refused = runScenarios([fileWith(small)], given, terminal);
     await expect(refused).rejects.toThrow(message);

@@ -1,6 +1,6 @@
 import { resolve } from 'node:path';
 import { afterEach, expect, it, vi } from 'vitest';
-import type { Setup } from '../../../../src/programs/setup/run-setup.ts';
+import type { MachineSetup } from '../../../../src/programs/setup/run-setup.ts';
 import { temporaryFolder } from '../../../support/temporary-folder.ts';
 
 const { runSetup, changedFiles } = vi.hoisted(() => ({ runSetup: vi.fn(() => ({})), changedFiles: new Set() }));
@@ -22,7 +22,7 @@ async function runsSetup(): Promise<boolean> {
   vi.resetModules();
   runSetup.mockClear();
   const { cachedSetupResult } = await import('../../../../src/programs/setup/setup-cache.ts');
-  cachedSetupResult({ processSpec: {}, diskImage: {} } as Setup);
+  cachedSetupResult({ processSpec: {}, diskImage: {} } as MachineSetup);
   return runSetup.mock.calls.length > 0;
 }
 

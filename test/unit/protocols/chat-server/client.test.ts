@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { makeMessage, type Operation } from '../../../../src/contract/index.ts';
-import { Client } from '../../../../src/protocols/chat-server/client.ts';
-import type { Packet } from '../../../../src/protocols/chat-server/packets.ts';
+import { ChatServerClient } from '../../../../src/protocols/chat-server/client.ts';
+import type { ChatPacket } from '../../../../src/protocols/chat-server/packets.ts';
 import { FakeHost } from '../fake-host.ts';
 
 const broadcast = (messageId: string): Operation => ({
@@ -9,27 +9,27 @@ const broadcast = (messageId: string): Operation => ({
   room: 'general',
   message: makeMessage(messageId, ''),
 });
-const alive = (boot: number): Packet => ({ kind: 'alive', boot });
+const alive = (boot: number): ChatPacket => ({ kind: 'alive', boot });
 
-function messages(since: number, from: number, messageIds: string, head: number): Packet {
+function messages(since: number, from: number, messageIds: string, head: number): ChatPacket {
   const items = messageIds.split(' ').map((messageId) => makeMessage(messageId, '').bytes);
   return { kind: 'messages', room: 'general', since, from, items, head };
 }
 
 function started() {
-  const host = new FakeHost<Packet>(2);
-  const client = new Client(host, 1);
+  const host = new FakeHost<ChatPacket>(2);
+  const client = new ChatServerClient(host, 1);
   client.receive(1, alive(7));
   expect(host.news()).toEqual(['send 1 heartbeat', 'observe connected 1']);
   return { host, client };
 }
 
-function requests(host: FakeHost<Packet>) {
+function requests(host: FakeHost<ChatPacket>) {
   return host.sent.flatMap(({ packet }) => (packet.kind === 'changes' ? [packet] : []));
 }
 
 /** Answers the last request that was sent. */
-function answer(host: FakeHost<Packet>, client: Client): void {
+function answer(host: FakeHost<ChatPacket>, client: ChatServerClient): void {
   client.receive(1, { kind: 'ack', id: requests(host).at(-1)?.id ?? '' });
 }
 
@@ -55,8 +55,8 @@ describe('requests', () => {
 
   it('of different clients have different ids, whatever the random numbers are', () => {
     const ids = [2, 3].map((id) => {
-      const host = new FakeHost<Packet>(id);
-      new Client(host, 1).perform(broadcast('a'));
+      const host = new FakeHost<ChatPacket>(id);
+      new ChatServerClient(host, 1).perform(broadcast('a'));
       return requests(host)[0]?.id;
     });
     expect(ids[0]).not.toBe(ids[1]);
@@ -78,7 +78,7 @@ describe('requests', () => {
   it('for history return what the page holds', () => {
     const { host, client } = started();
     client.perform({ kind: 'read', read: 5, room: 'general', from: 2, limit: 9 });
-    const request = host.sent.at(-1)?.packet as Extract<Packet, { kind: 'fetch' }>;
+    const request = host.sent.at(-1)?.packet as Extract<ChatPacket, { kind: 'fetch' }>;
     const items = ['b', 'c'].map((messageId) => makeMessage(messageId, '').bytes);
     client.receive(1, { kind: 'page', id: request.id, from: 2, head: 3, items });
     expect(host.news()).toEqual([

@@ -1,25 +1,25 @@
 import { describe, expect, it } from 'vitest';
 import { makeMessage } from '../../../../src/contract/index.ts';
-import { LogReader } from '../../../../src/protocols/chat-server/disk-reader.ts';
+import { ChatDiskReader } from '../../../../src/protocols/chat-server/disk-reader.ts';
 import { encodeBatch, logFile } from '../../../../src/protocols/chat-server/log.ts';
-import type { Change } from '../../../../src/protocols/chat-server/packets.ts';
+import type { ChatChange } from '../../../../src/protocols/chat-server/packets.ts';
 
 function batch(...messageIds: readonly string[]): Uint8Array {
-  const changes = messageIds.map((messageId): Change => {
+  const changes = messageIds.map((messageId): ChatChange => {
     if (messageId === 'join') return { kind: 'join', room: 'general', request: 'c1-join-1' };
     return { kind: 'message', room: 'general', bytes: makeMessage(messageId, '').bytes };
   });
   return encodeBatch([{ client: 2, request: { kind: 'changes', id: 'x', changes } }]);
 }
 
-const messageIds = (reader: LogReader, above?: number) =>
+const messageIds = (reader: ChatDiskReader, above?: number) =>
   [...reader.contents(above === undefined ? undefined : { log: 'server', epoch: 0, index: above })].map(
     ({ messageId, slot }) => `${slot.index} ${messageId}`,
   );
 
 describe('the disk reader', () => {
   it('knows the messages of whole batches, as they become durable', () => {
-    const reader = new LogReader(1);
+    const reader = new ChatDiskReader(1);
     expect([reader.head(), messageIds(reader)]).toEqual([undefined, []]);
     const [first, second] = [batch('a', 'join', 'b'), batch('c')];
     reader.changed(logFile, 0, 0, first);
@@ -33,7 +33,7 @@ describe('the disk reader', () => {
   });
 
   it('forgets what is cut off or overwritten', () => {
-    const reader = new LogReader(1);
+    const reader = new ChatDiskReader(1);
     const first = batch('a');
     reader.changed(logFile, 0, 0, new Uint8Array([...first, ...batch('b')]));
     reader.changed(logFile, first.length, first.length + 1, batch('c'));

@@ -1,19 +1,19 @@
 import { describe, expect, it } from 'vitest';
 import { makeMessage } from '../../../../src/contract/index.ts';
 import { logFile } from '../../../../src/protocols/chat-server/log.ts';
-import type { Change, Packet } from '../../../../src/protocols/chat-server/packets.ts';
+import type { ChatChange, ChatPacket } from '../../../../src/protocols/chat-server/packets.ts';
 import { Server, type ServerOptions } from '../../../../src/protocols/chat-server/server.ts';
 import { FakeHost } from '../fake-host.ts';
 
-const message = (messageId: string): Change => ({
+const message = (messageId: string): ChatChange => ({
   kind: 'message',
   room: 'general',
   bytes: makeMessage(messageId, 'so').bytes,
 });
-const join = (request: string): Change => ({ kind: 'join', room: 'general', request });
-const leave = (request: string): Change => ({ kind: 'leave', room: 'general', request });
+const join = (request: string): ChatChange => ({ kind: 'join', room: 'general', request });
+const leave = (request: string): ChatChange => ({ kind: 'leave', room: 'general', request });
 
-function request(id: string, ...changes: readonly Change[]): Packet {
+function request(id: string, ...changes: readonly ChatChange[]): ChatPacket {
   return { kind: 'changes', id, changes: changes.length === 0 ? [message(id)] : changes };
 }
 
@@ -22,7 +22,7 @@ function start(
   acknowledgeAfter: ServerOptions['acknowledgeAfter'] = 'sync',
   failing = '',
 ) {
-  const host = new FakeHost<Packet>(1, new Map([[logFile, file]]));
+  const host = new FakeHost<ChatPacket>(1, new Map([[logFile, file]]));
   host.disk.failing.add(failing);
   const server = new Server(host, { rooms: new Map([['general', [2, 3]]]), acknowledgeAfter });
   return { host, server };
@@ -40,7 +40,7 @@ function started(file?: Uint8Array, acknowledgeAfter?: ServerOptions['acknowledg
 }
 
 /** The server's file after these packets from client 2, each with a write of its own. */
-function fileAfter(...packets: readonly Packet[]): Uint8Array {
+function fileAfter(...packets: readonly ChatPacket[]): Uint8Array {
   const { host, server } = started();
   for (const packet of packets) {
     server.receive(2, packet);
@@ -148,7 +148,7 @@ describe('the server', () => {
 
   it('sends what a client lacks: all of its membership, and nothing after it left', () => {
     const { host, server } = started();
-    const change = (id: string, ...changes: readonly Change[]) => {
+    const change = (id: string, ...changes: readonly ChatChange[]) => {
       server.receive(3, request(id, ...changes));
       host.runDisk();
     };
@@ -183,7 +183,7 @@ describe('the server', () => {
     const changes = Array.from({ length: 60 }, (_, index) => message(`m${index}`));
     const { host, server } = started(fileAfter(request('a', ...changes)));
     server.receive(3, { kind: 'heartbeat', cursors: [{ room: 'general', since: 0, cursor: 2 }] });
-    const { packet } = host.sent.at(-1) as { packet: Extract<Packet, { kind: 'messages' }> };
+    const { packet } = host.sent.at(-1) as { packet: Extract<ChatPacket, { kind: 'messages' }> };
     expect([packet.from, packet.items.length, packet.head]).toEqual([3, 50, 60]);
   });
 

@@ -2,7 +2,7 @@ import { describe, expect, it } from 'vitest';
 import { simulate } from '../../../../src/api/index.ts';
 import { type Boot, InvalidTopologyError, makeMessage, type Topology } from '../../../../src/contract/index.ts';
 import { newsfeed } from '../../../../src/protocols/newsfeed/index.ts';
-import type { Packet } from '../../../../src/protocols/newsfeed/packets.ts';
+import type { FeedPacket } from '../../../../src/protocols/newsfeed/packets.ts';
 import { FakeHost } from '../fake-host.ts';
 import { runSeeds, verdicts, violatedRules } from '../scenarios.ts';
 
@@ -18,8 +18,8 @@ const topology: Topology = {
 };
 
 function boot(id: number) {
-  const host = new FakeHost<Packet>(id);
-  const { boot } = newsfeed.layout(topology)[id - 1] as { boot: Boot<Packet> };
+  const host = new FakeHost<FeedPacket>(id);
+  const { boot } = newsfeed.layout(topology)[id - 1] as { boot: Boot<FeedPacket> };
   return { host, process: boot(host) };
 }
 
@@ -68,7 +68,7 @@ describe('a gateway', () => {
 });
 
 describe('a client', () => {
-  const show = (messageId: string): Packet => ({
+  const show = (messageId: string): FeedPacket => ({
     kind: 'show',
     room: 'general',
     bytes: makeMessage(messageId, '').bytes,

@@ -1,7 +1,7 @@
 /** Log entries, batches and segments for tests. */
 import { storedChecksum } from '../../../../src/contract/bytes/index.ts';
 import { makeMessage } from '../../../../src/contract/index.ts';
-import { type Entry, type EntryBody, makeEntry } from '../../../../src/protocols/raft-chat/state/entry.ts';
+import { type EntryBody, type LogEntry, makeEntry } from '../../../../src/protocols/raft-chat/state/entry.ts';
 import {
   type Batch,
   initialChecksum,
@@ -12,7 +12,7 @@ import {
 import { LogReader } from '../../../../src/protocols/raft-chat/storage/log-reader.ts';
 
 /** An entry without effect. */
-export function entry(index: number, term: number): Entry {
+export function entry(index: number, term: number): LogEntry {
   return makeEntry(index, term, { kind: 'no-op' });
 }
 
@@ -62,7 +62,7 @@ export function batchesOf(bytes: Uint8Array, segment = 1): readonly Batch[] {
 
 /** The log that these segments contain: its terms, and how far it was damaged. */
 export function readingOf(segments: readonly (Uint8Array | undefined)[]) {
-  const reading = new LogReader({ base: logStart, add: ({ term }: Entry) => ({ term }) });
+  const reading = new LogReader({ base: logStart, add: ({ term }: LogEntry) => ({ term }) });
   for (const [nth, bytes] of segments.entries()) if (bytes !== undefined) reading.read(nth + 1, bytes);
   const { items, damagedThrough, isTorn, isEndUnknown, detachedTerms } = reading;
   const end = isEndUnknown ? 'cut short' : isTorn ? 'torn' : 'contract';

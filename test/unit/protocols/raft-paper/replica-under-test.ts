@@ -7,13 +7,13 @@ import type { NodeId, Operation, Process } from '../../../../src/contract/index.
 import { RoomsDiskReader } from '../../../../src/protocols/raft-chat/disk-reader.ts';
 import { bootReplica } from '../../../../src/protocols/raft-chat/replica/replica.ts';
 import type { VoterSets } from '../../../../src/protocols/raft-chat/state/configuration.ts';
-import { type Entry, type EntryBody, makeEntry } from '../../../../src/protocols/raft-chat/state/entry.ts';
+import { type EntryBody, type LogEntry, makeEntry } from '../../../../src/protocols/raft-chat/state/entry.ts';
 import { correctRules } from '../../../../src/protocols/raft-chat/state/rules.ts';
 import { initialChecksum, logStart, writeBatch } from '../../../../src/protocols/raft-chat/storage/batch.ts';
 import { segmentFile } from '../../../../src/protocols/raft-chat/storage/files.ts';
 import { hardStateFile, hardStateFiles } from '../../../../src/protocols/raft-chat/storage/hard-state.ts';
 import { initialFiles } from '../../../../src/protocols/raft-chat/storage/recovery.ts';
-import type { Packet, PacketOf, ReplicaPacketBody } from '../../../../src/protocols/raft-chat/wire/packets.ts';
+import type { PacketOf, RaftChatPacket, ReplicaPacketBody } from '../../../../src/protocols/raft-chat/wire/packets.ts';
 import { FakeHost } from '../fake-host.ts';
 import { readingOf } from '../raft-chat/entries.ts';
 import { knobs } from '../raft-chat/settings.ts';
@@ -46,7 +46,7 @@ export function entries(
   after: number,
   terms: string,
   bodies: Readonly<Record<number, EntryBody>> = {},
-): readonly Entry[] {
+): readonly LogEntry[] {
   return [...terms].map((term, nth) => {
     const index = after + nth + 1;
     return makeEntry(index, Number(term), bodies[index] ?? { kind: 'no-op' });
@@ -63,12 +63,12 @@ function filesOf({ log = '', bodies, term = Number(log.at(-1) ?? 0), vote = 0 }:
 
 export class ReplicaUnderTest {
   readonly id: NodeId;
-  readonly host: FakeHost<Packet>;
+  readonly host: FakeHost<RaftChatPacket>;
   /** While it is held, nothing becomes durable. */
   isDiskHeld = false;
   /** Acts of its disk that do not complete, by their names: `write log-000002` and the like. */
   slow: RegExp | undefined;
-  readonly #process: Process<Packet>;
+  readonly #process: Process<RaftChatPacket>;
   readonly #firstVoters: readonly NodeId[];
 
   constructor({ id = 1, voters = [1, 2, 3], replicas = voters, settings, ...given }: Given = {}) {
@@ -96,7 +96,7 @@ export class ReplicaUnderTest {
   }
 
   /** From anybody, and as it is. */
-  receive(from: NodeId, packet: Packet): void {
+  receive(from: NodeId, packet: RaftChatPacket): void {
     this.#process.receive(from, packet);
     this.runDisk();
   }
@@ -116,7 +116,7 @@ export class ReplicaUnderTest {
   }
 
   /** What it has sent of this kind; all that it has sent is forgotten then. */
-  says<Kind extends Packet['kind']>(kind: Kind): readonly (PacketOf<Kind> & { readonly to: NodeId })[] {
+  says<Kind extends RaftChatPacket['kind']>(kind: Kind): readonly (PacketOf<Kind> & { readonly to: NodeId })[] {
     return this.host.sent.splice(0).flatMap(({ to, packet }) => {
       return packet.kind === kind ? [{ ...(packet as PacketOf<Kind>), to }] : [];
     });

@@ -1,6 +1,6 @@
 /** Log replication: figure 2 and sections 5.3, 5.4.2 and 5.5 of the Raft paper, sentence by sentence. */
 import { describe, expect, it } from 'vitest';
-import type { Entry } from '../../../../src/protocols/raft-chat/state/entry.ts';
+import type { LogEntry } from '../../../../src/protocols/raft-chat/state/entry.ts';
 import { entries, gateway, heartbeatUs, ReplicaUnderTest } from './replica-under-test.ts';
 
 /** From the leader of term 4: these entries behind `after`. */
@@ -123,7 +123,7 @@ describe('a leader', () => {
     const replica = leading();
     const sent = replica
       .says('appendEntries')
-      .map(({ to, prevLogIndex, entries: [entry] }) => [to, prevLogIndex, (entry as Entry).body]);
+      .map(({ to, prevLogIndex, entries: [entry] }) => [to, prevLogIndex, (entry as LogEntry).body]);
     expect(sent).toMatchObject([2, 3].map((to) => [to, 2, { kind: 'openSession', client: 7 }]));
   });
 

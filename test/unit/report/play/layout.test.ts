@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { Layout, maxPacketSize, nodeHeight, type Point, stopAt } from '../../../../src/report/play/layout.ts';
+import { maxPacketSize, nodeHeight, type Point, SceneLayout, stopAt } from '../../../../src/report/play/layout.ts';
 
 const tiersOf = (sizes: readonly number[]) =>
   sizes.map((size, tier) => Array.from({ length: size }, (_, index) => `t${tier}-${index}`));
@@ -8,7 +8,7 @@ const shapes = [[2], [6], [32], [3, 2, 3], [1, 1, 1, 1], [1, 1, 2, 3, 2, 6], [2,
 const cases = shapes.flatMap((sizes) => [260, 332, 672, 910].map((width) => ({ sizes, width })));
 
 it.each(cases)('no link and no packet crosses a node, with tiers of $sizes in $width pixels', ({ sizes, width }) => {
-  const layout = new Layout(tiersOf(sizes), width);
+  const layout = new SceneLayout(tiersOf(sizes), width);
   const places = layout.rows.flat();
   const coveredBy = ({ x, y }: Point, size = { width: 0, height: 0 }) =>
     places.filter(
@@ -39,7 +39,7 @@ it.each(cases)('no link and no packet crosses a node, with tiers of $sizes in $w
 });
 
 it('gives each tier one row, and splits a tier evenly if it is too wide', () => {
-  const lengthsAt = (width: number) => new Layout(tiersOf([1, 7]), width).rows.map(({ length }) => length);
+  const lengthsAt = (width: number) => new SceneLayout(tiersOf([1, 7]), width).rows.map(({ length }) => length);
   expect(lengthsAt(672)).toEqual([1, 7]);
   expect(lengthsAt(332)).toEqual([1, 4, 3]);
 });

@@ -4,7 +4,7 @@ import { describe, expect, it } from 'vitest';
 import { prepareScenario } from '../../../../src/api/inputs.ts';
 import { openFailure } from '../../../../src/cli/inputs.ts';
 import { openRun } from '../../../../src/cli/open-run.ts';
-import { type Edit, fragmentOf, readFragment } from '../../../../src/report/play/actions.ts';
+import { fragmentOf, type PlayEdit, readFragment } from '../../../../src/report/play/actions.ts';
 import { baseRunOf, requireProtocol } from '../../../../src/report/play/base-run.ts';
 import { type BaseRun, decodeInfinity, encodeInfinity, type WorkerReply } from '../../../../src/report/play/scene.ts';
 import { prepareStarter, starterSetupOf } from '../../../../src/report/play/starters.ts';
@@ -33,7 +33,7 @@ function download(saved: SavedRun): string {
   return join(temporaryFolder({ 'saved.json': runText(saved) }), 'saved.json');
 }
 
-function play(base: BaseRun, ...edits: Edit[]) {
+function play(base: BaseRun, ...edits: PlayEdit[]) {
   const replies: WorkerReply[] = [];
   const inPage = JSON.parse(JSON.stringify(base, encodeInfinity), decodeInfinity);
   playRun(inPage, edits, (reply) => replies.push(reply));
@@ -76,16 +76,16 @@ it('no action changes an earlier event, the workload or the heal, and each saved
   let before = play(base);
   expect(before.saved.digest).toBe(base.saved.digest);
   const flightAt = (us: number) => before.flights.find(({ atUs, fate }) => atUs >= us && fate === 'sent')!;
-  const decide = (what: 'loss' | 'latency', us: number, value: number): Edit => ({
+  const decide = (what: 'loss' | 'latency', us: number, value: number): PlayEdit => ({
     kind: 'decide',
     decision: { about: 'packet', ...flightAt(us).packet, what },
     value,
   });
-  const end = (us: number): Edit => {
+  const end = (us: number): PlayEdit => {
     const { duration, atUs } = before.outages.find(({ atUs, end }) => atUs < us && end!.atUs >= before.healUs)!;
     return { kind: 'decide', decision: duration!, value: us - atUs };
   };
-  const steps: readonly ((atUs: number) => Edit)[] = [
+  const steps: readonly ((atUs: number) => PlayEdit)[] = [
     (atUs) => ({ kind: 'send', atUs, node: 'c1', room: 'general', text: 'Grüße' }),
     (atUs) => decide('loss', atUs, 1),
     (atUs) => decide('latency', atUs, 100_000),
@@ -101,7 +101,7 @@ it('no action changes an earlier event, the workload or the heal, and each saved
     }),
     (atUs) => ({ kind: 'power-loss', atUs, nodes: ['c1', 'c2'] }),
   ];
-  const edits: Edit[] = [];
+  const edits: PlayEdit[] = [];
   let previous = repeat(before.saved);
   for (const [index, step] of steps.entries()) {
     const atUs = 45_000 * (index + 1);
@@ -135,7 +135,7 @@ it('exactly-once forbids only duplicates, so it holds under at-most-once', () =>
 });
 
 describe('a guarantee does not show as holding', () => {
-  const statusesOf = (base: BaseRun, ...edits: Edit[]) =>
+  const statusesOf = (base: BaseRun, ...edits: PlayEdit[]) =>
     play(base, ...edits)
       .guarantees.slice(0, 4)
       .map(({ status }) => status);
@@ -184,8 +184,8 @@ it('says that the model has prevented a crash', () => {
 });
 
 describe('an action has not happened', () => {
-  const send: Edit = { kind: 'send', atUs: 3_000_000, node: 'c1', room: 'general', text: 'late' };
-  const crash = (atUs: number): Edit => ({ kind: 'crash', atUs, nodes: ['c1'] });
+  const send: PlayEdit = { kind: 'send', atUs: 3_000_000, node: 'c1', room: 'general', text: 'late' };
+  const crash = (atUs: number): PlayEdit => ({ kind: 'crash', atUs, nodes: ['c1'] });
 
   it('if its client is down', () => {
     const base = starter('chat-server');
@@ -197,7 +197,7 @@ describe('an action has not happened', () => {
   it('if its packet is never sent', () => {
     const base = starter('chat-server');
     const { packet } = play(base).flights.find(({ messageIds }) => messageIds.includes('c1-1'))!;
-    const drop: Edit = { kind: 'decide', decision: { about: 'packet', ...packet, what: 'loss' }, value: 1 };
+    const drop: PlayEdit = { kind: 'decide', decision: { about: 'packet', ...packet, what: 'loss' }, value: 1 };
     expect(play(base, drop).hasEditHappened).toEqual([true]);
     expect(play(base, drop, crash(900_000)).hasEditHappened).toEqual([false, true]);
   });
@@ -205,7 +205,7 @@ describe('an action has not happened', () => {
   it('if its node has restarted earlier', () => {
     const base = starter('chat-server');
     const decision = play(base, crash(1_200_000)).outages[0]!.duration!;
-    const restart = (value: number): Edit => ({ kind: 'decide', decision, value });
+    const restart = (value: number): PlayEdit => ({ kind: 'decide', decision, value });
     expect(play(base, crash(1_200_000), restart(900_000), restart(400_000)).hasEditHappened).toEqual([
       true,
       false,
@@ -231,7 +231,7 @@ it('lists each client that lacks a message, also beyond those that a finding kee
 });
 
 it('a bubble has a written text in full, and only the start of a generated one', () => {
-  const textsOf = (base: BaseRun, ...edits: Edit[]) =>
+  const textsOf = (base: BaseRun, ...edits: PlayEdit[]) =>
     play(base, ...edits).nodes.flatMap(({ screen }) =>
       screen.flatMap((line) => (line.kind === 'sent' ? line.message.text : [])),
     );

@@ -1,6 +1,6 @@
 import type { LinkOutage, NodeId, Operation, Role } from '../../../../src/contract/index.ts';
 import type { SimulatorControl } from '../../../../src/scenario/faults/control.ts';
-import { Counters } from '../../../../src/simulator/index.ts';
+import { FaultCounters } from '../../../../src/simulator/index.ts';
 import { Decisions, type Override, type Schedule } from '../../../../src/simulator/random/index.ts';
 import { overrideOf } from '../../../support/decisions.ts';
 
@@ -22,7 +22,7 @@ export class FakeSimulator implements SimulatorControl {
   runningHost: unknown;
   readonly crashPoints = { offer: () => undefined };
   readonly decisions: Decisions;
-  readonly counters = new Counters(() => 0);
+  readonly counters = new FaultCounters(() => 0);
   readonly nodes: readonly (FakeNode | undefined)[];
   readonly participants: readonly FakeNode[];
   readonly participantsAndUsers: readonly FakeNode[];

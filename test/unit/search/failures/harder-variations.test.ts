@@ -3,7 +3,7 @@ import { defined } from '../../../../src/base/assert.ts';
 import { runWithDetails } from '../../../../src/run/index.ts';
 import { caseSchema, printCase } from '../../../../src/scenario/case-data.ts';
 import { type Case, caseOf } from '../../../../src/scenario/index.ts';
-import type { RecordedRun } from '../../../../src/search/failures/failure.ts';
+import type { RunRecord } from '../../../../src/search/failures/failure.ts';
 import { harderCasesOf } from '../../../../src/search/failures/harder-variations.ts';
 import { executeCase } from '../../../../src/search/load/execute.ts';
 import { maxBodyBytesOf } from '../../../../src/search/plan/transforms/scale.ts';
@@ -23,7 +23,7 @@ const recorded = { ...defined(decisions?.case, 'the recorded case'), seed: '1' }
 const run = (given: Case) => executeCase(system, given, { keepsTrace: true });
 
 function harder(given: Case, bounds = systemWith('')) {
-  const found: RecordedRun = { case: given, finding, injectedRules: ['crash-chat1'] };
+  const found: RunRecord = { case: given, finding, injectedRules: ['crash-chat1'] };
   return [...harderCasesOf(found, given, bounds, (each) => run(each).details)];
 }
 

@@ -6,7 +6,7 @@ import { withCode } from './formats.ts';
 import { readlink, setAttributes } from './metadata.ts';
 import { absolute, kindOf, statusOf } from './paths.ts';
 import { copyFile } from './transfers.ts';
-import { decodePath, type FsCoroutine, orThrow, type Path } from './work.ts';
+import { decodePath, type FsCoroutine, type FsPath, orThrow } from './work.ts';
 
 type CopyOptions = [
   overwrites: boolean,
@@ -39,7 +39,7 @@ function* checkPaths(from: string, to: string, followsLinks: boolean, isRecursiv
   yield* mkdir(posix.dirname(to), 0o777, true);
 }
 
-function* replaceFile(from: Path, to: Path, copyFileFlags: number, keepsTimes: boolean): FsCoroutine {
+function* replaceFile(from: FsPath, to: FsPath, copyFileFlags: number, keepsTimes: boolean): FsCoroutine {
   if (kindOf(to, false) !== undefined) yield* remove('unlink', to);
   yield* copyFile(from, to, copyFileFlags);
   const { atimeUs, mtimeUs } = orThrow(statusOf(from, true), 'stat', from);
@@ -52,7 +52,7 @@ function* copyLink(from: string, to: string, keepsLinkText: boolean): FsCoroutin
   yield* addName('symlink', target, to);
 }
 
-export function* copyDirectory(fromDirectory: Path, toDirectory: Path, ...options: CopyOptions): FsCoroutine {
+export function* copyDirectory(fromDirectory: FsPath, toDirectory: FsPath, ...options: CopyOptions): FsCoroutine {
   const [overwrites, followsLinks, failsIfExists, keepsLinkText, keepsTimes] = options;
   yield* mkdir(toDirectory, 0o777, true);
   for (const { name } of scandir(fromDirectory)) {
@@ -67,7 +67,7 @@ export function* copyDirectory(fromDirectory: Path, toDirectory: Path, ...option
 }
 
 export const copyOperations = {
-  cpSyncCheckPaths: (from: Path, to: Path, followsLinks: boolean, isRecursive: boolean) =>
+  cpSyncCheckPaths: (from: FsPath, to: FsPath, followsLinks: boolean, isRecursive: boolean) =>
     checkPaths(decodePath(from), decodePath(to), followsLinks, isRecursive),
   cpSyncOverrideFile: replaceFile,
   cpSyncCopyDir: copyDirectory,

@@ -1,12 +1,12 @@
 /** The file descriptors. As on Linux, the lowest free number is reused, so a double close can hit another file. */
 
-import type { Failure } from '../../../machine/failure.ts';
+import type { FailedCall } from '../../../machine/failure.ts';
 import { type Answer, type FileStatus, openFlags } from '../../../machine/files/calls.ts';
 import type { SourceNode } from '../../../machine/files/source-tree.ts';
 import { binding, internal, simulator, simulatorOneWay } from '../system.ts';
 import { absolute, applyUmask } from './paths.ts';
 import { findIfUnchanged, readSourceFile, whileFilesMayChange } from './source.ts';
-import { awaitDisk, type ErrorContext, type FsCoroutine, orThrow, type Path, runNow } from './work.ts';
+import { awaitDisk, type ErrorContext, type FsCoroutine, type FsPath, orThrow, runNow } from './work.ts';
 
 /** Node itself uses the lower numbers. */
 const firstDescriptor = 17;
@@ -32,7 +32,7 @@ const tables = [machineFiles, sourceFiles, devices];
  * Makes a system call that may create, change or remove files. First reopens each `SourceFile` on the machine, so that
  * its descriptor sees the change.
  */
-export function* mutatingCall<Value>(call: () => Answer<Value>): FsCoroutine<Value | Failure> {
+export function* mutatingCall<Value>(call: () => Answer<Value>): FsCoroutine<Value | FailedCall> {
   for (const fd of sourceFiles.keys()) machineFile(fd);
   return yield* whileFilesMayChange(awaitDisk(call()));
 }
@@ -59,7 +59,7 @@ export function linuxFlags(flags: number): number {
 
 /** `flags` are those of Linux. */
 export function* open(
-  path: Path,
+  path: FsPath,
   flags: number,
   mode: number,
   call: ErrorContext = ['open', path],

@@ -1,21 +1,21 @@
 /** The functions of Node's bindings `fs` and `fs_dir` that read and change directories. */
 import { posix } from 'node:path';
-import { type Failure, isFailure } from '../../../machine/failure.ts';
+import { type FailedCall, isFailure } from '../../../machine/failure.ts';
 import type { DirectoryEntry } from '../../../machine/files/calls.ts';
 import { simulator } from '../system.ts';
 import { mutatingCall } from './descriptors.ts';
 import { direntTypes, type Encoding, encodePath } from './formats.ts';
 import { absolute, applyUmask, entriesOf, kindOf, statusOf } from './paths.ts';
-import { asBindingFunction, decodePath, type FsCoroutine, orThrow, type Path, withoutDiskWait } from './work.ts';
+import { asBindingFunction, decodePath, type FsCoroutine, type FsPath, orThrow, withoutDiskWait } from './work.ts';
 
 const suffixCharacters = 'abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789';
 
-function makeOne(path: Path, mode: number): FsCoroutine<0 | Failure> {
+function makeOne(path: FsPath, mode: number): FsCoroutine<0 | FailedCall> {
   return mutatingCall(() => simulator.files.mkdir(absolute(path), applyUmask(mode)));
 }
 
 /** Returns the first directory that it has created. */
-function* makeAll(path: string, mode: number): FsCoroutine<string | undefined | Failure> {
+function* makeAll(path: string, mode: number): FsCoroutine<string | undefined | FailedCall> {
   const parent = posix.dirname(path);
   const first = parent === path || kindOf(parent, false) !== undefined ? undefined : yield* makeAll(parent, mode);
   if (isFailure(first)) return first;
@@ -26,12 +26,12 @@ function* makeAll(path: string, mode: number): FsCoroutine<string | undefined | 
   return existing.kind === 'directory' ? first : result;
 }
 
-export function* mkdir(path: Path, mode: number, isRecursive: boolean): FsCoroutine<string | undefined> {
+export function* mkdir(path: FsPath, mode: number, isRecursive: boolean): FsCoroutine<string | undefined> {
   const result = isRecursive ? yield* makeAll(decodePath(path), mode) : yield* makeOne(path, mode);
   return orThrow<string | undefined | 0>(result, 'mkdir', path) || undefined;
 }
 
-function* mkdtemp(prefix: Path, encoding: Encoding): FsCoroutine<string | Buffer> {
+function* mkdtemp(prefix: FsPath, encoding: Encoding): FsCoroutine<string | Buffer> {
   const count = suffixCharacters.length;
   for (let number = Math.floor(Math.random() * count ** 6); ; number++) {
     const suffix = Array.from({ length: 6 }, (_, nth) => suffixCharacters[Math.floor(number / count ** nth) % count]);
@@ -42,20 +42,20 @@ function* mkdtemp(prefix: Path, encoding: Encoding): FsCoroutine<string | Buffer
   }
 }
 
-export function* remove(syscall: 'unlink' | 'rmdir', path: Path): FsCoroutine {
+export function* remove(syscall: 'unlink' | 'rmdir', path: FsPath): FsCoroutine {
   orThrow(yield* mutatingCall(() => simulator.files[syscall](absolute(path))), syscall, path);
 }
 
-export function* addName(syscall: 'link' | 'symlink' | 'rename', from: Path, to: Path): FsCoroutine {
+export function* addName(syscall: 'link' | 'symlink' | 'rename', from: FsPath, to: FsPath): FsCoroutine {
   const first = syscall === 'symlink' ? decodePath(from) : absolute(from);
   orThrow(yield* mutatingCall(() => simulator.files[syscall](first, absolute(to))), syscall, from, to);
 }
 
-export function scandir(path: Path): readonly DirectoryEntry[] {
+export function scandir(path: FsPath): readonly DirectoryEntry[] {
   return orThrow(entriesOf(path), 'scandir', path);
 }
 
-function* rmSync(path: Path, isRecursive: boolean): FsCoroutine {
+function* rmSync(path: FsPath, isRecursive: boolean): FsCoroutine {
   const kind = kindOf(path, false);
   if (kind === 'directory' && isRecursive)
     for (const { name } of scandir(path)) yield* rmSync(`${decodePath(path)}/${name}`, true);
@@ -88,20 +88,20 @@ function recursiveListing(root: string, encoding: Encoding, hasTypes: boolean): 
 export const directoryOperations = {
   mkdir,
   mkdtemp,
-  rmdir: (path: Path) => remove('rmdir', path),
-  unlink: (path: Path) => remove('unlink', path),
-  rmSync: (path: Path, _retries: number, isRecursive: boolean) => rmSync(path, isRecursive),
-  link: (from: Path, to: Path) => addName('link', from, to),
-  symlink: (from: Path, to: Path) => addName('symlink', from, to),
-  rename: (from: Path, to: Path) => addName('rename', from, to),
-  readdir: (path: Path, encoding: Encoding, hasTypes: boolean) =>
+  rmdir: (path: FsPath) => remove('rmdir', path),
+  unlink: (path: FsPath) => remove('unlink', path),
+  rmSync: (path: FsPath, _retries: number, isRecursive: boolean) => rmSync(path, isRecursive),
+  link: (from: FsPath, to: FsPath) => addName('link', from, to),
+  symlink: (from: FsPath, to: FsPath) => addName('symlink', from, to),
+  rename: (from: FsPath, to: FsPath) => addName('rename', from, to),
+  readdir: (path: FsPath, encoding: Encoding, hasTypes: boolean) =>
     withoutDiskWait(() => listing(scandir(path), encoding, hasTypes)),
-  readdirRecursive: (path: Path, encoding: Encoding, hasTypes: boolean) =>
+  readdirRecursive: (path: FsPath, encoding: Encoding, hasTypes: boolean) =>
     withoutDiskWait(() => recursiveListing(decodePath(path), encoding, hasTypes)),
 };
 
 /** The handle lists the directory as it was when it was opened, which readdir(3) allows. */
-export function opendir(path: Path): FsCoroutine<object> {
+export function opendir(path: FsPath): FsCoroutine<object> {
   return withoutDiskWait(() => {
     const left = [...orThrow(entriesOf(path), 'opendir', path)];
     const take = (encoding: Encoding, count: number) =>

@@ -11,9 +11,9 @@ import { installNativeReaders } from './native-readers.ts';
 import { installWorkingDirectory } from './paths.ts';
 import { copyFile, readFile, readWriteOperations, writeFile } from './transfers.ts';
 import { installWatchers } from './watchers.ts';
-import { asBindingFunction, installDiskCompletions, type Operation, withoutDiskWait } from './work.ts';
+import { asBindingFunction, type FsOperation, installDiskCompletions, withoutDiskWait } from './work.ts';
 
-type Operations = Readonly<Record<string, Operation>>;
+type Operations = Readonly<Record<string, FsOperation>>;
 
 const byPath: Operations = {
   ...metadataByPath,

@@ -6,10 +6,10 @@ import { binding, internal, type NodeInternal, replace } from '../system.ts';
 import { copyDirectory } from './copies.ts';
 import { bytesOf } from './formats.ts';
 import { readFile, writeFile } from './transfers.ts';
-import { type Operation, runInPool } from './work.ts';
+import { type FsOperation, runInPool } from './work.ts';
 
 /** `operation` does the simulated file I/O. Node sets `ondone`, which gets the error, the value and `extraResults`. */
-function jobClass(name: string, operation: Operation, ...extraResults: unknown[]) {
+function jobClass(name: string, operation: FsOperation, ...extraResults: unknown[]) {
   return class {
     readonly run: () => void;
     ondone: NodeInternal;

@@ -7,12 +7,12 @@ import { simulator } from '../system.ts';
 import { fstat, machineFile, mutatingCall } from './descriptors.ts';
 import { type Encoding, encodePath, statFields, statfsFields, toStatArray, validMode } from './formats.ts';
 import { absolute, kindOf, realpathOf, statusOf } from './paths.ts';
-import { errorNumberOf, type FsCoroutine, orThrow, type Path, withoutDiskWait } from './work.ts';
+import { errorNumberOf, type FsCoroutine, type FsPath, orThrow, withoutDiskWait } from './work.ts';
 
 const X_OK = 1;
 
 function stat(syscall: 'stat' | 'lstat') {
-  return (path: Path, isBigint: boolean, _request: unknown, throwsIfMissing?: boolean) =>
+  return (path: FsPath, isBigint: boolean, _request: unknown, throwsIfMissing?: boolean) =>
     withoutDiskWait(() => {
       const status = statusOf(path, syscall === 'stat');
       const isMissing =
@@ -23,7 +23,7 @@ function stat(syscall: 'stat' | 'lstat') {
 }
 
 /** 1 for a directory, 0 for another file, or an error number. Some versions of Node pass a receiver first. */
-function internalModuleStat(...args: Path[]): FsCoroutine<number> {
+function internalModuleStat(...args: FsPath[]): FsCoroutine<number> {
   return withoutDiskWait(() => {
     const status = statusOf(defined(args.at(-1), 'the path'), true);
     return isFailure(status) ? errorNumberOf(status) : Number(status.kind === 'directory');
@@ -31,7 +31,7 @@ function internalModuleStat(...args: Path[]): FsCoroutine<number> {
 }
 
 /** Root has all permissions, except that executing needs at least one execute bit. */
-function access(path: Path, wanted: unknown): FsCoroutine {
+function access(path: FsPath, wanted: unknown): FsCoroutine {
   const executes = validMode(wanted) & X_OK;
   return withoutDiskWait(() => {
     const { kind, mode } = orThrow(statusOf(path, true), 'access', path);
@@ -39,7 +39,7 @@ function access(path: Path, wanted: unknown): FsCoroutine {
   });
 }
 
-export function* setAttributes(syscall: string, file: Path | number, attributes: Partial<Attributes>): FsCoroutine {
+export function* setAttributes(syscall: string, file: FsPath | number, attributes: Partial<Attributes>): FsCoroutine {
   const isOpen = typeof file === 'number';
   const target = isOpen ? machineFile(file) : { path: absolute(file), follows: !syscall.startsWith('l') };
   const result = yield* mutatingCall(() => simulator.files.setAttributes(target, attributes));
@@ -47,32 +47,32 @@ export function* setAttributes(syscall: string, file: Path | number, attributes:
   else orThrow(result, syscall, file);
 }
 
-const chmod = (syscall: string) => (file: Path | number, mode: number) =>
+const chmod = (syscall: string) => (file: FsPath | number, mode: number) =>
   setAttributes(syscall, file, { mode: mode & 0o7777 });
 
 /** -1 keeps an id. */
-const chown = (syscall: string) => (file: Path | number, uid: number, gid: number) =>
+const chown = (syscall: string) => (file: FsPath | number, uid: number, gid: number) =>
   setAttributes(syscall, file, Object.fromEntries(Object.entries({ uid, gid }).filter(([, id]) => (id | 0) !== -1)));
 
-const utimes = (syscall: string) => (file: Path | number, atimeSeconds: number, mtimeSeconds: number) =>
+const utimes = (syscall: string) => (file: FsPath | number, atimeSeconds: number, mtimeSeconds: number) =>
   setAttributes(syscall, file, { atimeUs: Math.round(atimeSeconds * 1e6), mtimeUs: Math.round(mtimeSeconds * 1e6) });
 
-export function readlink(path: Path): string {
+export function readlink(path: FsPath): string {
   return orThrow(simulator.files.readlink(absolute(path)), 'readlink', path);
 }
 
 export const metadataByPath = {
   access,
-  existsSync: (path: Path) => withoutDiskWait(() => kindOf(path, true) !== undefined),
+  existsSync: (path: FsPath) => withoutDiskWait(() => kindOf(path, true) !== undefined),
   internalModuleStat,
   stat: stat('stat'),
   lstat: stat('lstat'),
-  statfs: (path: Path, isBigint: boolean) =>
+  statfs: (path: FsPath, isBigint: boolean) =>
     withoutDiskWait(() =>
       toStatArray(statfsFields(orThrow(simulator.files.statfs(absolute(path)), 'statfs', path)), isBigint),
     ),
-  readlink: (path: Path, encoding: Encoding) => withoutDiskWait(() => encodePath(readlink(path), encoding)),
-  realpath: (path: Path, encoding: Encoding) =>
+  readlink: (path: FsPath, encoding: Encoding) => withoutDiskWait(() => encodePath(readlink(path), encoding)),
+  realpath: (path: FsPath, encoding: Encoding) =>
     withoutDiskWait(() => encodePath(orThrow(realpathOf(path), 'realpath', path), encoding)),
   chmod: chmod('chmod'),
   chown: chown('chown'),

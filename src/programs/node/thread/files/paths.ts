@@ -3,11 +3,11 @@
  * that is unchanged since the machine started is looked up in the user's project (`sourceTree`), with no system call.
  */
 
-import { type Failure, isFailure } from '../../../machine/failure.ts';
+import { type FailedCall, isFailure } from '../../../machine/failure.ts';
 import type { DirectoryEntry, FileStatus } from '../../../machine/files/calls.ts';
 import { internal, processSpec, replace, simulator } from '../system.ts';
 import { findIfUnchanged, listSourceDirectory } from './source.ts';
-import { decodePath, orThrow, type Path } from './work.ts';
+import { decodePath, type FsPath, orThrow } from './work.ts';
 
 const { parseFileMode, validateString } = internal('internal/validators');
 
@@ -35,29 +35,29 @@ export function applyUmask(mode: number): number {
 }
 
 /** Keeps `..`, whose meaning depends on symbolic links. */
-export function absolute(path: Path): string {
+export function absolute(path: FsPath): string {
   const text = decodePath(path);
   return text === '' || text.startsWith('/') ? text : `${workingDirectory}/${text}`;
 }
 
-export function statusOf(path: Path, followsLinks: boolean): FileStatus | Failure {
+export function statusOf(path: FsPath, followsLinks: boolean): FileStatus | FailedCall {
   const found = findIfUnchanged(absolute(path), followsLinks);
   if (found === undefined) return simulator.files.stat({ path: absolute(path), follows: followsLinks });
   return isFailure(found) ? found : found.status;
 }
 
-export function kindOf(path: Path, followsLinks: boolean): FileStatus['kind'] | undefined {
+export function kindOf(path: FsPath, followsLinks: boolean): FileStatus['kind'] | undefined {
   const status = statusOf(path, followsLinks);
   return isFailure(status) ? undefined : status.kind;
 }
 
-export function realpathOf(path: Path): string | Failure {
+export function realpathOf(path: FsPath): string | FailedCall {
   const found = findIfUnchanged(absolute(path), true);
   if (found === undefined) return simulator.files.realpath(absolute(path));
   return isFailure(found) ? found : found.path;
 }
 
-export function entriesOf(path: Path): readonly DirectoryEntry[] | Failure {
+export function entriesOf(path: FsPath): readonly DirectoryEntry[] | FailedCall {
   const found = findIfUnchanged(path.length === 0 ? '' : `${absolute(path)}/`, true);
   if (found === undefined) return simulator.files.readdir(absolute(path));
   return isFailure(found) ? found : listSourceDirectory(found);

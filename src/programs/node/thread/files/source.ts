@@ -4,7 +4,7 @@
  */
 
 import { toNamespacedPath } from 'node:path';
-import { type Failure, isFailure } from '../../../machine/failure.ts';
+import { type FailedCall, isFailure } from '../../../machine/failure.ts';
 import { find } from '../../../machine/files/resolve-path.ts';
 import { childPath, type RealFiles, type SourceNode, SourceTree } from '../../../machine/files/source-tree.ts';
 import { binding, processSpec, simulator, simulatorOneWay } from '../system.ts';
@@ -71,7 +71,7 @@ export function withFilesRead<Value>(action: () => Value): { value: Value; files
 }
 
 /** Looks up an absolute path. Undefined if the path may have changed, so that the caller must make a system call. */
-export function findIfUnchanged(path: string, followsLinks: boolean): SourceNode | Failure | undefined {
+export function findIfUnchanged(path: string, followsLinks: boolean): SourceNode | FailedCall | undefined {
   const found = changesInFlight > 0 ? undefined : findWithKnownChanges(path, followsLinks);
   if (found === undefined || !isStale) return found;
   refresh();
@@ -92,7 +92,7 @@ export function listChangedPaths(): readonly string[] {
   return [...changedPaths];
 }
 
-function findWithKnownChanges(path: string, followsLinks: boolean): SourceNode | Failure | undefined {
+function findWithKnownChanges(path: string, followsLinks: boolean): SourceNode | FailedCall | undefined {
   let isChanged = false;
   const child = (directory: SourceNode, name: string) => {
     isChanged = changedPaths.size > 0 && changedPaths.has(childPath(directory.path, name));

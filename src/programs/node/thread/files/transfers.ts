@@ -7,7 +7,7 @@ import { simulator } from '../system.ts';
 import { closeAfter, fstat, linuxFlags, machineFile, open, read, write } from './descriptors.ts';
 import { bytesOf, offsetOf } from './formats.ts';
 import { statusOf } from './paths.ts';
-import { awaitDisk, type ErrorContext, type FsCoroutine, orThrow, type Path } from './work.ts';
+import { awaitDisk, type ErrorContext, type FsCoroutine, type FsPath, orThrow } from './work.ts';
 
 const { O_WRONLY, O_CREAT, O_EXCL, O_TRUNC } = openFlags;
 const COPYFILE_EXCL = 1;
@@ -49,7 +49,7 @@ export const readWriteOperations = {
 };
 
 function* withFile<Value>(
-  file: Path | number,
+  file: FsPath | number,
   flags: number,
   mode: number,
   use: (fd: number) => FsCoroutine<Value>,
@@ -57,7 +57,7 @@ function* withFile<Value>(
   return yield* typeof file === 'number' ? use(file) : closeAfter(yield* open(file, linuxFlags(flags), mode), use);
 }
 
-export function readFile(file: Path | number, flags: number): FsCoroutine<Buffer> {
+export function readFile(file: FsPath | number, flags: number): FsCoroutine<Buffer> {
   return withFile(file, flags, 0o666, function* (fd) {
     const chunks = [yield* read(fd, chunkBytes)];
     while (chunks.at(-1)?.length === chunkBytes) chunks.push(yield* read(fd, chunkBytes));
@@ -65,11 +65,11 @@ export function readFile(file: Path | number, flags: number): FsCoroutine<Buffer
   });
 }
 
-export function* writeFile(file: Path | number, bytes: Uint8Array, flags: number, mode: number): FsCoroutine {
+export function* writeFile(file: FsPath | number, bytes: Uint8Array, flags: number, mode: number): FsCoroutine {
   yield* withFile(file, flags, mode, (fd) => write(fd, bytes));
 }
 
-export function* copyFile(from: Path, to: Path, options: number): FsCoroutine {
+export function* copyFile(from: FsPath, to: FsPath, options: number): FsCoroutine {
   const errorContext: ErrorContext = ['copyfile', from, to];
   yield* closeAfter(yield* open(from, 0, 0, errorContext), function* (source) {
     const { kind, mode, ino } = fstat(source);

@@ -9,7 +9,7 @@ import { keepAlive, queueWork, subscribe } from '../event-loop.ts';
 import { binding, internal, type NodeInternal, replace, simulator, simulatorOneWay } from '../system.ts';
 import { type Encoding, encodePath, statFields, toStatArray } from './formats.ts';
 import { absolute, statusOf } from './paths.ts';
-import { decodePath, errorNumberOf, type Path } from './work.ts';
+import { decodePath, errorNumberOf, type FsPath } from './work.ts';
 
 const { setInterval, clearInterval } = internal<typeof import('node:timers')>('timers');
 
@@ -34,7 +34,7 @@ const handleMethods = {
 
 function startWatch(
   this: NodeInternal,
-  path: Path,
+  path: FsPath,
   isPersistent: boolean,
   _isRecursive: boolean,
   encoding: Encoding,
@@ -54,7 +54,7 @@ function startWatch(
 }
 
 /** uv_fs_poll_t: reports each new error, and each change after the first poll. */
-function startPolling(this: NodeInternal, path: Path, intervalMs: number): number {
+function startPolling(this: NodeInternal, path: FsPath, intervalMs: number): number {
   const owner = this[binding('symbols').owner_symbol];
   const isBigint = Object.getOwnPropertySymbols(owner).some((key) => key.description === 'kUseBigint' && owner[key]);
   const zeros: readonly number[] = new Array(binding('fs').kFsStatsFieldsNumber).fill(0);

@@ -1,19 +1,19 @@
 /** Runs a function of the `fs` binding in Node's three modes: synchronously, with a callback, or with a promise. */
 import { isUtf8 } from 'node:buffer';
-import { type Failure, isFailure } from '../../../machine/failure.ts';
-import { type Answer, type FileEvent, isPending, type Pending } from '../../../machine/files/calls.ts';
+import { type FailedCall, isFailure } from '../../../machine/failure.ts';
+import { type Answer, type FileEvent, isPending, type PendingCall } from '../../../machine/files/calls.ts';
 import { keepAlive, queueWork, subscribe, withAsyncContext } from '../event-loop.ts';
 import { callFrom, sourceOfFileCall } from '../sources.ts';
 import { binding, internal, type NodeInternal } from '../system.ts';
 import { blockUntil } from '../time.ts';
 
 /** Yields the system calls that wait for the disk, and gets their results. */
-export type FsCoroutine<Value = void> = Generator<Pending, Value, unknown>;
+export type FsCoroutine<Value = void> = Generator<PendingCall, Value, unknown>;
 
-export type Path = string | Uint8Array;
+export type FsPath = string | Uint8Array;
 
 /** The name of a call and its paths, for errors. */
-export type ErrorContext = readonly [syscall: string, path?: Path, dest?: Path];
+export type ErrorContext = readonly [syscall: string, path?: FsPath, dest?: FsPath];
 
 type FileAnswer = Extract<FileEvent, { readonly type: 'file-answer' }>;
 
@@ -30,7 +30,7 @@ export function installDiskCompletions(): void {
 }
 
 /** The high bytes of a name that is not UTF-8 become lone surrogates, as in Python (PEP 383). */
-export function decodePath(path: Path): string {
+export function decodePath(path: FsPath): string {
   if (typeof path === 'string') return path;
   return Buffer.from(path)
     .toString('latin1')
@@ -42,12 +42,12 @@ export function decodePath(path: Path): string {
     });
 }
 
-export function errorNumberOf({ errno }: Failure): number {
+export function errorNumberOf({ errno }: FailedCall): number {
   return binding('uv')[`UV_${errno}`];
 }
 
 /** Returns the value, or throws the error that Node's C++ code would throw for the failure. */
-export function orThrow<Value>(result: Value | Failure, ...[syscall, ...paths]: ErrorContext): Value {
+export function orThrow<Value>(result: Value | FailedCall, ...[syscall, ...paths]: ErrorContext): Value {
   if (!isFailure(result)) return result;
   const errno = errorNumberOf(result);
   const [code, description] = internal('internal/errors').uvErrmapGet(errno);
@@ -57,8 +57,8 @@ export function orThrow<Value>(result: Value | Failure, ...[syscall, ...paths]: 
   throw Object.assign(error, { errno, code, syscall }, path !== undefined && { path }, dest !== undefined && { dest });
 }
 
-export function* awaitDisk<Value>(answer: Answer<Value>): FsCoroutine<Value | Failure> {
-  return isPending(answer) ? ((yield answer) as Value | Failure) : answer;
+export function* awaitDisk<Value>(answer: Answer<Value>): FsCoroutine<Value | FailedCall> {
+  return isPending(answer) ? ((yield answer) as Value | FailedCall) : answer;
 }
 
 /** A coroutine that never waits for the disk. */
@@ -91,7 +91,7 @@ export function runInPool<Value>(
 ): void {
   const source = sourceOfFileCall();
   const advance = (result?: unknown): void => {
-    let step: IteratorResult<Pending, Value>;
+    let step: IteratorResult<PendingCall, Value>;
     try {
       step = callFrom(source, () => work.next(result));
     } catch (error) {
@@ -119,10 +119,10 @@ export function runAsPromise<Value>(name: string, work: FsCoroutine<Value>): Pro
   });
 }
 
-export type Operation = (...args: NodeInternal[]) => FsCoroutine<unknown>;
+export type FsOperation = (...args: NodeInternal[]) => FsCoroutine<unknown>;
 
 /** A request argument makes the call asynchronous. `operation` may throw at once for invalid arguments. */
-export function asBindingFunction(name: string, operation: Operation): (...args: NodeInternal[]) => unknown {
+export function asBindingFunction(name: string, operation: FsOperation): (...args: NodeInternal[]) => unknown {
   const { FSReqCallback, kUsePromises } = binding('fs');
   const bindingFunction = (...args: NodeInternal[]) => {
     try {

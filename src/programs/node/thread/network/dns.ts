@@ -1,8 +1,8 @@
 /** Node's binding `cares_wrap` on the simulated host names. A name has IPv4 addresses, and no other records. */
-import { type Failure, isFailure } from '../../../machine/failure.ts';
+import { type FailedCall, isFailure } from '../../../machine/failure.ts';
 import { queueWork } from '../event-loop.ts';
 import { binding, replace, simulator } from '../system.ts';
-import { type Request, statusOf, uvError } from './stream-handle.ts';
+import { type StreamRequest, statusOf, uvError } from './stream-handle.ts';
 
 interface Query {
   oncomplete(code: string | 0, records?: readonly unknown[], ttls?: readonly number[]): void;
@@ -29,7 +29,7 @@ export function installDns(): void {
   replace(cares, { getaddrinfo, getnameinfo, ChannelWrap });
 }
 
-function getaddrinfo(request: Request, name: string, family: number, hints: number): number {
+function getaddrinfo(request: StreamRequest, name: string, family: number, hints: number): number {
   queueWork('dns', () => {
     const addresses = simulator.sockets.resolve(name);
     if (isFailure(addresses)) request.oncomplete(statusOf(addresses), null);
@@ -45,7 +45,7 @@ function getaddrinfo(request: Request, name: string, family: number, hints: numb
   return 0;
 }
 
-function getnameinfo(request: Request, address: string, port: number): number {
+function getnameinfo(request: StreamRequest, address: string, port: number): number {
   queueWork('dns', () => {
     const name = simulator.sockets.reverse(address);
     if (isFailure(name)) request.oncomplete(statusOf(name), null, null);
@@ -114,7 +114,7 @@ class ChannelWrap {
     this.#pending.clear();
   }
 
-  #ask<Found>(query: Query, lookUp: () => Found | Failure, answer: (found: Found) => Answer): number {
+  #ask<Found>(query: Query, lookUp: () => Found | FailedCall, answer: (found: Found) => Answer): number {
     this.#pending.add(query);
     queueWork('dns', () => {
       const found = lookUp();

@@ -5,7 +5,7 @@ import { queueTask } from '../event-loop.ts';
 import { invalidateChangedPaths } from '../files/source.ts';
 import { binding, internal, simulator } from '../system.ts';
 import { SocketHandle } from './socket-handle.ts';
-import { type Request, statusOf, uvError } from './stream-handle.ts';
+import { type StreamRequest, statusOf, uvError } from './stream-handle.ts';
 
 const { constants } = binding('pipe_wrap');
 
@@ -27,7 +27,7 @@ export class Pipe extends SocketHandle {
     return failure?.errno === 'ENOENT' ? uvError('EACCES') : statusOf(failure);
   }
 
-  connect(request: Request, name: string): number {
+  connect(request: StreamRequest, name: string): number {
     const status = this.startConnect(request, 'unix', { path: pathOf(name) });
     return status === 0 ? 0 : this.failConnect(request, status);
   }
@@ -51,7 +51,7 @@ export class Pipe extends SocketHandle {
     return 0;
   }
 
-  protected override write(request: Request, bytes: Uint8Array): number | 'pending' {
+  protected override write(request: StreamRequest, bytes: Uint8Array): number | 'pending' {
     return this.#lacksPeer ? uvError('EPIPE') : super.write(request, bytes);
   }
 

@@ -1,7 +1,7 @@
 /** libuv's `uv_stream_t` (src/unix/stream.c) on a socket of the simulated machine. */
 import { defined } from '../../../../base/assert.ts';
 import type { SourceLine } from '../../../../simulator/index.ts';
-import { type Failure, isFailure } from '../../../machine/failure.ts';
+import { type FailedCall, isFailure } from '../../../machine/failure.ts';
 import type {
   Family,
   SocketAddress,
@@ -14,7 +14,7 @@ import { maxReadBytes } from '../../channel.ts';
 import { keepAlive, queueClose, queueTask, runTask, withAsyncContext } from '../event-loop.ts';
 import { callFrom, sourceOfSocketWrite } from '../sources.ts';
 import { closedCount, knownPreview, simulator, simulatorOneWay } from '../system.ts';
-import { type Request, StreamHandle, statusOf, uvError } from './stream-handle.ts';
+import { StreamHandle, type StreamRequest, statusOf, uvError } from './stream-handle.ts';
 
 /** Each attempt copies its bytes to the simulator's thread, so a large buffer goes in parts. */
 const maxWriteBytes = 1_048_576;
@@ -90,7 +90,7 @@ export abstract class SocketHandle extends StreamHandle {
     return 0;
   }
 
-  shutdown(request: Request): number {
+  shutdown(request: StreamRequest): number {
     if (!this.#isWritable) return uvError('ENOTCONN');
     this.#isWritable = false;
     this.#shuttingDown = withAsyncContext((status) => request.oncomplete(status), 'SHUTDOWNWRAP');
@@ -168,7 +168,7 @@ export abstract class SocketHandle extends StreamHandle {
     return 0;
   }
 
-  protected startConnect(request: Request, family: Family, address: SocketAddress): number {
+  protected startConnect(request: StreamRequest, family: Family, address: SocketAddress): number {
     if (this.#isClosed) return uvError('EINVAL');
     const status = statusOf(simulator.sockets.connect(this.ensureSocket(family), address));
     if (status === 0) this.#awaitConnect(request);
@@ -176,13 +176,13 @@ export abstract class SocketHandle extends StreamHandle {
   }
 
   /** libuv reports some errors through the callback, although it knows them at once. */
-  protected failConnect(request: Request, status: number): number {
+  protected failConnect(request: StreamRequest, status: number): number {
     this.#awaitConnect(request);
     queueTask(() => this.#connected(status));
     return 0;
   }
 
-  protected write(request: Request, bytes: Uint8Array): number | 'pending' {
+  protected write(request: StreamRequest, bytes: Uint8Array): number | 'pending' {
     if (!this.#isWritable) return uvError(this.socket === undefined ? 'EBADF' : 'EPIPE');
     const source = sourceOfSocketWrite(this);
     const mustWait = this.#writes.length > 0 || this.#connecting !== undefined;
@@ -207,7 +207,7 @@ export abstract class SocketHandle extends StreamHandle {
   }
 
   /** A write that is certain to fit needs no round trip. */
-  #writeToSocket(socket: SocketId, bytes: Uint8Array): number | Failure {
+  #writeToSocket(socket: SocketId, bytes: Uint8Array): number | FailedCall {
     if (this.#writableBytes === undefined) return simulator.sockets.write(socket, bytes);
     if (this.#writableBytes < bytes.length || this.#closedCount !== closedCount)
       this.#notePreview(simulator.sockets.preview(socket, 0));
@@ -246,7 +246,7 @@ export abstract class SocketHandle extends StreamHandle {
     complete(this.socket === undefined ? uvError('EBADF') : statusOf(simulator.sockets.shutdown(this.socket)));
   }
 
-  #awaitConnect(request: Request): void {
+  #awaitConnect(request: StreamRequest): void {
     const complete = (status: number) => request.oncomplete(status, this, request, status === 0, status === 0);
     this.#connecting = withAsyncContext(complete, request.constructor.name.toUpperCase());
     this.#isWritable = true;
@@ -282,7 +282,7 @@ export abstract class SocketHandle extends StreamHandle {
     }
   }
 
-  #readFromSocket(socket: SocketId): Uint8Array | Failure {
+  #readFromSocket(socket: SocketId): Uint8Array | FailedCall {
     const maxBytes = this.userBuffer?.length ?? maxReadBytes;
     const bytes = maxBytes === maxReadBytes ? knownPreview(socket)?.bytes : undefined;
     if (bytes === undefined) return simulator.sockets.read(socket, maxBytes);

@@ -1,10 +1,10 @@
 /** Node's `StreamBase` (src/stream_base.cc): the calls with which `net` reads from a handle and writes to it. */
 import { AsyncResource } from 'node:async_hooks';
-import type { Failure } from '../../../machine/failure.ts';
+import type { FailedCall } from '../../../machine/failure.ts';
 import { runCatching } from '../event-loop.ts';
 import { binding } from '../system.ts';
 
-export interface Request {
+export interface StreamRequest {
   oncomplete(status: number, ...more: unknown[]): void;
 }
 
@@ -23,7 +23,7 @@ export function uvError(name: string): number {
   return binding('uv')[`UV_${name}`];
 }
 
-export function statusOf(failure: Failure | undefined): number {
+export function statusOf(failure: FailedCall | undefined): number {
   return failure === undefined ? 0 : uvError(failure.errno);
 }
 
@@ -34,7 +34,7 @@ export function readResult(buffer: ArrayBuffer | undefined): Buffer | number {
 }
 
 /** Creates a write request, which native streams also accept. */
-export function writeRequest(oncomplete: Request['oncomplete'] = () => undefined): Request {
+export function writeRequest(oncomplete: StreamRequest['oncomplete'] = () => undefined): StreamRequest {
   return Object.assign(new WriteWrap(), { oncomplete, writeStatus: null });
 }
 
@@ -58,10 +58,10 @@ export abstract class StreamHandle {
   }
 
   /** Returns a status, or completes the request later. */
-  protected abstract write(request: Request, bytes: Uint8Array): number | 'pending';
+  protected abstract write(request: StreamRequest, bytes: Uint8Array): number | 'pending';
 
   /** Node 26 gives no request, and expects a new one as the result if the write is pending. */
-  writeBuffer(given: Request | null, bytes: Uint8Array): number | Request {
+  writeBuffer(given: StreamRequest | null, bytes: Uint8Array): number | StreamRequest {
     if (!ArrayBuffer.isView(bytes)) {
       throw Object.assign(new TypeError('Second argument must be a buffer'), { code: 'ERR_INVALID_ARG_TYPE' });
     }
@@ -77,7 +77,11 @@ export abstract class StreamHandle {
   }
 
   /** Unless all chunks are buffers, each is followed by its encoding. */
-  writev(request: Request | null, chunks: readonly (string | Uint8Array)[], areBuffers: boolean): number | Request {
+  writev(
+    request: StreamRequest | null,
+    chunks: readonly (string | Uint8Array)[],
+    areBuffers: boolean,
+  ): number | StreamRequest {
     const buffers = chunks.flatMap((chunk, index) => {
       if (!areBuffers && index % 2 === 1) return [];
       return [typeof chunk === 'string' ? Buffer.from(chunk, chunks[index + 1] as BufferEncoding) : chunk];
@@ -85,19 +89,19 @@ export abstract class StreamHandle {
     return this.writeBuffer(request, Buffer.concat(buffers));
   }
 
-  writeUtf8String(request: Request | null, text: string): number | Request {
+  writeUtf8String(request: StreamRequest | null, text: string): number | StreamRequest {
     return this.writeBuffer(request, Buffer.from(text));
   }
 
-  writeLatin1String(request: Request | null, text: string): number | Request {
+  writeLatin1String(request: StreamRequest | null, text: string): number | StreamRequest {
     return this.writeBuffer(request, Buffer.from(text, 'latin1'));
   }
 
-  writeAsciiString(request: Request | null, text: string): number | Request {
+  writeAsciiString(request: StreamRequest | null, text: string): number | StreamRequest {
     return this.writeLatin1String(request, text);
   }
 
-  writeUcs2String(request: Request | null, text: string): number | Request {
+  writeUcs2String(request: StreamRequest | null, text: string): number | StreamRequest {
     return this.writeBuffer(request, Buffer.from(text, 'ucs2'));
   }
 

@@ -3,7 +3,7 @@ import { isFailure } from '../../../machine/failure.ts';
 import type { Family, InetAddress } from '../../../machine/network/calls.ts';
 import { binding, simulator } from '../system.ts';
 import { SocketHandle } from './socket-handle.ts';
-import { type Request, statusOf, uvError } from './stream-handle.ts';
+import { type StreamRequest, statusOf, uvError } from './stream-handle.ts';
 
 const { constants } = binding('tcp_wrap');
 
@@ -33,11 +33,11 @@ export class TCP extends SocketHandle {
     return this.#delayedStatus || super.listen();
   }
 
-  connect(request: Request, address: string, port: number): number {
+  connect(request: StreamRequest, address: string, port: number): number {
     return this.#connect(request, 'inet', address, port);
   }
 
-  connect6(request: Request, address: string, port: number): number {
+  connect6(request: StreamRequest, address: string, port: number): number {
     return this.#connect(request, 'inet6', address, port);
   }
 
@@ -87,7 +87,7 @@ export class TCP extends SocketHandle {
     return 0;
   }
 
-  #connect(request: Request, family: Family, text: string, port: number): number {
+  #connect(request: StreamRequest, family: Family, text: string, port: number): number {
     const address = parseAddress(family, text, port);
     if (address === undefined) return uvError('EINVAL');
     if (this.#delayedStatus !== 0) return this.failConnect(request, this.#delayedStatus);

@@ -5,7 +5,14 @@
  */
 import { queueTask, withAsyncContext } from '../event-loop.ts';
 import { binding, type NodeInternal, replace } from '../system.ts';
-import { isWritePending, type Request, readResult, StreamHandle, uvError, writeRequest } from './stream-handle.ts';
+import {
+  isWritePending,
+  readResult,
+  StreamHandle,
+  type StreamRequest,
+  uvError,
+  writeRequest,
+} from './stream-handle.ts';
 
 interface Hello {
   readonly name: string | undefined;
@@ -55,7 +62,7 @@ class TLSWrap extends StreamHandle {
     return this.#stream.readStop();
   }
 
-  shutdown(request: Request): number {
+  shutdown(request: StreamRequest): number {
     if (this.#isEstablished) return this.#stream.shutdown(request);
     this.#afterHandshake(request, () => this.#stream.shutdown(request) || 'pending');
     return 0;
@@ -108,13 +115,13 @@ class TLSWrap extends StreamHandle {
     return this.#protocols[0] ?? false;
   }
 
-  protected write(request: Request, bytes: Uint8Array): number | 'pending' {
+  protected write(request: StreamRequest, bytes: Uint8Array): number | 'pending' {
     if (this.#isEstablished) return this.#stream.writeBuffer(request, bytes) || (isWritePending() ? 'pending' : 0);
     this.#afterHandshake(request, () => this.write(request, bytes));
     return 'pending';
   }
 
-  #afterHandshake(request: Request, perform: () => number | 'pending'): void {
+  #afterHandshake(request: StreamRequest, perform: () => number | 'pending'): void {
     if (!this.#isServer) this.start();
     const resume = (status: number) => {
       const result = status || perform();

@@ -1,8 +1,8 @@
 import { describe, expect, it } from 'vitest';
 import { makeMessage } from '../../../../../src/contract/index.ts';
-import { Client } from '../../../../../src/protocols/raft-chat/client/client.ts';
+import { RaftChatClient } from '../../../../../src/protocols/raft-chat/client/client.ts';
 import { correctDeliveryRules } from '../../../../../src/protocols/raft-chat/state/rules.ts';
-import type { Packet, PacketOf } from '../../../../../src/protocols/raft-chat/wire/packets.ts';
+import type { PacketOf, RaftChatPacket } from '../../../../../src/protocols/raft-chat/wire/packets.ts';
 import { FakeHost } from '../../fake-host.ts';
 import { knobs } from '../settings.ts';
 
@@ -10,8 +10,8 @@ const gateway = 4;
 
 /** A client that has just booted and said hello. */
 function scene() {
-  const host = new FakeHost<Packet>(9);
-  const client = new Client(host, {
+  const host = new FakeHost<RaftChatPacket>(9);
+  const client = new RaftChatClient(host, {
     rules: correctDeliveryRules,
     settings: knobs({}),
     gateways: [gateway],

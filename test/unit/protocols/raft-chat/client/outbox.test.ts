@@ -1,19 +1,19 @@
 import { describe, expect, it } from 'vitest';
 import { makeMessage } from '../../../../../src/contract/index.ts';
 import { Outbox } from '../../../../../src/protocols/raft-chat/client/outbox.ts';
-import type { Request } from '../../../../../src/protocols/raft-chat/state/entry.ts';
+import type { ClientRequest } from '../../../../../src/protocols/raft-chat/state/entry.ts';
 import { runningDigests } from '../../../../../src/protocols/raft-chat/state/room.ts';
 import { correctDeliveryRules } from '../../../../../src/protocols/raft-chat/state/rules.ts';
-import type { Packet, PacketOf } from '../../../../../src/protocols/raft-chat/wire/packets.ts';
+import type { PacketOf, RaftChatPacket } from '../../../../../src/protocols/raft-chat/wire/packets.ts';
 import { FakeHost } from '../../fake-host.ts';
 
 const room = 'general';
 
-function message(nth: number): Request {
+function message(nth: number): ClientRequest {
   return { kind: 'message', room, bytes: makeMessage(`t${nth}`, '').bytes };
 }
 
-function tell(packet: Packet): string {
+function tell(packet: RaftChatPacket): string {
   if (packet.kind === 'submit') return `submit ${packet.session}: ${packet.first}+${packet.requests.length}`;
   if (packet.kind === 'sessionStatus') return `inquire ${packet.session} behind ${packet.floor}`;
   return packet.kind === 'openSession' ? `open after ${packet.previousSession}` : packet.kind;
@@ -25,7 +25,7 @@ function scene() {
   const digests = new Map<number, number>();
   const settled: string[] = [];
   const outbox = new Outbox({
-    host: new FakeHost<Packet>(9),
+    host: new FakeHost<RaftChatPacket>(9),
     rules: correctDeliveryRules,
     nonce: 5,
     room,

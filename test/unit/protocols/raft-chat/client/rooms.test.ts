@@ -3,7 +3,7 @@ import { makeMessage } from '../../../../../src/contract/index.ts';
 import { ClientRooms } from '../../../../../src/protocols/raft-chat/client/rooms.ts';
 import type { ClientStore } from '../../../../../src/protocols/raft-chat/client/store.ts';
 import { correctDeliveryRules } from '../../../../../src/protocols/raft-chat/state/rules.ts';
-import type { Packet, Page } from '../../../../../src/protocols/raft-chat/wire/packets.ts';
+import type { Page, RaftChatPacket } from '../../../../../src/protocols/raft-chat/wire/packets.ts';
 import { FakeHost } from '../../fake-host.ts';
 
 function page(from: number, to: number, more: Partial<Page> = {}): Page {
@@ -12,7 +12,7 @@ function page(from: number, to: number, more: Partial<Page> = {}): Page {
 }
 
 function scene() {
-  const host = new FakeHost<Packet>(9);
+  const host = new FakeHost<RaftChatPacket>(9);
   const said: string[] = [];
   const rooms = new ClientRooms({
     observe: host.observe,

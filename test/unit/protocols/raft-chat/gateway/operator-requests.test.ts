@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { OperatorRequests } from '../../../../../src/protocols/raft-chat/gateway/operator-requests.ts';
 import { GatewayShard, RoutingTable } from '../../../../../src/protocols/raft-chat/gateway/shard.ts';
-import type { Packet } from '../../../../../src/protocols/raft-chat/wire/packets.ts';
+import type { RaftChatPacket } from '../../../../../src/protocols/raft-chat/wire/packets.ts';
 import { FakeHost } from '../../fake-host.ts';
 import { knobs } from '../settings.ts';
 
@@ -9,7 +9,7 @@ const room = 'general';
 
 /** A gateway that has just booted, with two shards of one replica each. */
 function scene() {
-  const host = new FakeHost<Packet>(4);
+  const host = new FakeHost<RaftChatPacket>(4);
   const shards = [1, 2].map((shard) => new GatewayShard(host, { settings: knobs({}), shard, replicas: [shard] }));
   const routes = new RoutingTable(shards);
   const errands = new OperatorRequests(host, knobs({}), routes);

@@ -1,10 +1,10 @@
 import { describe, expect, it } from 'vitest';
 import { makeMessage } from '../../../../../src/contract/index.ts';
-import { Connection } from '../../../../../src/protocols/raft-chat/gateway/clients.ts';
+import { GatewayConnection } from '../../../../../src/protocols/raft-chat/gateway/clients.ts';
 import { GatewayRoom } from '../../../../../src/protocols/raft-chat/gateway/room.ts';
 import { initialMember } from '../../../../../src/protocols/raft-chat/state/room.ts';
 import { correctDeliveryRules } from '../../../../../src/protocols/raft-chat/state/rules.ts';
-import type { Packet } from '../../../../../src/protocols/raft-chat/wire/packets.ts';
+import type { RaftChatPacket } from '../../../../../src/protocols/raft-chat/wire/packets.ts';
 import { FakeHost } from '../../fake-host.ts';
 import { knobs } from '../settings.ts';
 
@@ -12,7 +12,7 @@ const bytesAt = (position: number) => makeMessage(`t${position}`, '').bytes;
 
 /** A room with a cache of two, pages of two and a window of four, and one member, client 9. */
 function scene() {
-  const host = new FakeHost<Packet>(4);
+  const host = new FakeHost<RaftChatPacket>(4);
   const fetched: string[] = [];
   const room = new GatewayRoom({
     host,
@@ -22,7 +22,7 @@ function scene() {
     gatewayIdAndEpoch: { gatewayId: 7, connectionEpoch: 1 },
     requestPage: ({ from }) => fetched.push(`fetches from ${from}`),
   });
-  const connection = new Connection(9, { kind: 'hello', nonce: 5, connectionNumber: 1, cursors: [] });
+  const connection = new GatewayConnection(9, { kind: 'hello', nonce: 5, connectionNumber: 1, cursors: [] });
   const sent = () => {
     const pages = host.sent.splice(0).map(({ to, packet }) => {
       if (packet.kind !== 'page') return packet.kind;

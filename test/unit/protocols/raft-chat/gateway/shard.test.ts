@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { GatewayShard } from '../../../../../src/protocols/raft-chat/gateway/shard.ts';
 import type { Effect } from '../../../../../src/protocols/raft-chat/state/entry.ts';
-import type { Packet, PacketOf } from '../../../../../src/protocols/raft-chat/wire/packets.ts';
+import type { PacketOf, RaftChatPacket } from '../../../../../src/protocols/raft-chat/wire/packets.ts';
 import { FakeHost } from '../../fake-host.ts';
 import { knobs } from '../settings.ts';
 
@@ -10,7 +10,7 @@ const guest = { client: 9, nonce: 5 };
 
 /** A gateway that follows a shard from index 10 on, and has asked about one client. */
 function scene() {
-  const host = new FakeHost<Packet>(4);
+  const host = new FakeHost<RaftChatPacket>(4);
   const shard = new GatewayShard(host, { settings: knobs({}), shard: 1, replicas: [1, 2, 3] });
   const feed = (packet: Partial<PacketOf<'effects'>>) =>
     shard.addEffects(leader, {

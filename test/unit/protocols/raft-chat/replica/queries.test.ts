@@ -1,10 +1,10 @@
 /** Questions of clients cost a replica bounded memory. */
 import { expect, it } from 'vitest';
 import { RoomQueries } from '../../../../../src/protocols/raft-chat/replica/queries.ts';
-import { type Entry, makeEntry } from '../../../../../src/protocols/raft-chat/state/entry.ts';
+import { type LogEntry, makeEntry } from '../../../../../src/protocols/raft-chat/state/entry.ts';
 import { correctRules } from '../../../../../src/protocols/raft-chat/state/rules.ts';
 import { initialState } from '../../../../../src/protocols/raft-chat/state/state.ts';
-import type { Packet } from '../../../../../src/protocols/raft-chat/wire/packets.ts';
+import type { RaftChatPacket } from '../../../../../src/protocols/raft-chat/wire/packets.ts';
 import { FakeHost } from '../../fake-host.ts';
 import { knobs } from '../settings.ts';
 
@@ -13,7 +13,7 @@ const status = { kind: 'sessionStatus', client: 9, nonce: 1, room, session: 1, f
 
 /** 3,000 messages, of which the first `own` belong to the forgotten session 1. */
 function replica(own = 0) {
-  const host = new FakeHost<Packet>(1);
+  const host = new FakeHost<RaftChatPacket>(1);
   const state = initialState(
     { rules: correctRules, retention: Infinity, sessionExpiryRequests: 1 },
     new Map([[room, []]]),
@@ -28,7 +28,7 @@ function replica(own = 0) {
     });
   };
   const reads: ((hasFailed?: boolean) => void)[] = [];
-  const read = (indexes: readonly number[], then: (entries: Entry[] | undefined) => void) => {
+  const read = (indexes: readonly number[], then: (entries: LogEntry[] | undefined) => void) => {
     expect(indexes.length).toBeLessThanOrEqual(1_024);
     reads.push((hasFailed) => then(hasFailed ? undefined : indexes.map(entryAt)));
   };

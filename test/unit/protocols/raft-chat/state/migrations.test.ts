@@ -3,14 +3,14 @@ import { makeMessage } from '../../../../../src/contract/index.ts';
 import { type EntryBody, makeEntry } from '../../../../../src/protocols/raft-chat/state/entry.ts';
 import { correctRules } from '../../../../../src/protocols/raft-chat/state/rules.ts';
 import { initialState, writeMigratingRoom } from '../../../../../src/protocols/raft-chat/state/state.ts';
-import type { Packet } from '../../../../../src/protocols/raft-chat/wire/packets.ts';
+import type { RaftChatPacket } from '../../../../../src/protocols/raft-chat/wire/packets.ts';
 import { FakeHost } from '../../fake-host.ts';
 
 const room = 'general';
 const sender = { client: 9, nonce: 5, session: 1, number: 1, digest: 7 };
 
 function shard(members: ReadonlyMap<string, readonly number[]>) {
-  const host = new FakeHost<Packet>(1);
+  const host = new FakeHost<RaftChatPacket>(1);
   const options = { rules: correctRules, retention: Number.POSITIVE_INFINITY, sessionExpiryRequests: 10 };
   const state = initialState(options, members);
   const apply = (body: EntryBody) => state.apply(makeEntry(state.applied + 1, 1, body), host.observe)?.change.kind;
