@@ -5,7 +5,7 @@ import type { RunReport, RunResult } from '../run/index.ts';
 import { findBrokenInvariant } from '../scenario/case.ts';
 import type { Case } from '../scenario/index.ts';
 import { type Failure, failureOf } from '../search/failures/failure.ts';
-import { runCase } from '../search/load/execute.ts';
+import { explainableRun, withEvidence } from '../search/load/explainable-run.ts';
 import { caseOfSeed } from '../search/load/generated.ts';
 import type { PreparedScenario } from '../search/load/prepare.ts';
 import {
@@ -59,7 +59,7 @@ export function simulate(scenario: ScenarioSource, options: SimulateOptions = {}
   rejectUnknownOptions('simulate', options, optionNames);
   const prepared = prepareScenario(scenario, options);
   const given = withInputErrors(prepared, () => caseToRun(prepared, options));
-  const result = withInputErrors(prepared, () => runCase(prepared, given));
+  const result = withInputErrors(prepared, () => withEvidence(explainableRun({ system: prepared, case: given })));
   const run = { ...result, case: given, prepared, failure: () => failureOf(prepared, given, toolVersion) };
   // `prepared` contains the compose file's variables. Hide it so that a printed run or a failed assertion does not show
   // them.

@@ -2,7 +2,7 @@
 
 import { writeAtomically } from '../base/files/write.ts';
 import type { HistoryEvent } from '../checker/index.ts';
-import { nodeNamerOf, type RunOptions, runWithDetails } from '../run/index.ts';
+import { nodeNamerOf, type RunOptions, runCase } from '../run/index.ts';
 import { exportHistory } from '../run/logs/export.ts';
 import type { Terminal } from './terminal.ts';
 
@@ -13,7 +13,7 @@ export function historyLines(options: RunOptions): Iterable<string> {
     events.length = event.seq;
     events.push(event);
   };
-  const { result, details } = runWithDetails(options, { onHistoryEvent });
+  const { result, details } = runCase({ ...options, onHistoryEvent });
   // More disk damage than the fault model allows may block messages forever. Export such a run as unfinished, so that
   // `tutti check` does not require their delivery.
   const isBlockedByDamage = result.counts.exempted.some(({ reason }) => reason === 'outside-model');

@@ -6,7 +6,7 @@ import { ancestorsOf, contains, withForwardSlashes } from '../base/files/folders
 import { kindOf, readFolder, readText } from '../base/files/read.ts';
 import { linuxExamplesFolder, shippedFolder, shippedScenarios } from '../base/installation/shipped-scenarios.ts';
 import { judgeRun } from '../judge/index.ts';
-import { findingToShow, runWithDetails } from '../run/index.ts';
+import { findingToShow, runCase } from '../run/index.ts';
 import { type Case, nearest, type ScenarioError, seedError } from '../scenario/index.ts';
 import { asFound, failureOfRun } from '../search/failures/failure.ts';
 import { type FailureFile, prepareFailure, type RunFile, withErrorsInFile } from '../search/failures/file.ts';
@@ -385,7 +385,7 @@ export function openFailure(given: string, choice: FileChoice): PreparedFailure 
 
 /** Runs the case, and writes its failure to `failures`. `run` becomes part of the file's name. */
 function recordFailure(given: string, prepared: PreparedScenario, ofRun: Case, run: string): PreparedFailure {
-  const ran = runWithDetails({ system: prepared, case: ofRun }, { checkpoints: { every: 1 } });
+  const ran = runCase({ system: prepared, case: ofRun, checkpoints: { every: 1 } });
   const finding = findingToShow(ran.result);
   if (finding === undefined) {
     const [question] = judgeRun(ran.result, { kind: 'passed' }).questions;

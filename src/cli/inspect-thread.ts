@@ -1,8 +1,7 @@
 /** The worker thread that executes the run of `replay --inspect`. The main thread stays free to serve the debugger. */
 import { parentPort, threadId, workerData } from 'node:worker_threads';
 import { defined } from '../base/assert.ts';
-import { SetupError } from '../run/index.ts';
-import { runUnderDebugger } from '../run/run.ts';
+import { runCase, SetupError } from '../run/index.ts';
 import { InputError } from '../scenario/errors.ts';
 import { ignoreSandboxRejections } from '../search/load/rejections.ts';
 import { installDebugHooks } from '../simulator/sandbox/debug-hooks.ts';
@@ -20,7 +19,7 @@ let digest: string | undefined;
 try {
   const { prepared, options } = openRun(file, request);
   if (prepared.scenario.programs === undefined) link.send(port, { type: 'protocol', threadId });
-  digest = runUnderDebugger(options);
+  digest = runCase({ ...options, isDebugged: true }, 'unjudged').details.digest;
 } catch (error) {
   // Ignore input errors here. The normal replay that follows reports them, with their line in the failure file.
   if (!(error instanceof SetupError || error instanceof InputError)) throw error;

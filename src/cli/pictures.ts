@@ -157,7 +157,7 @@ function changeWarning(key: FindingKey | undefined): string {
 function record(run: RunToDraw, limits: DiagramLimits): RecordedRun {
   const { options, finding, original } = run;
   if (original !== undefined && latestDescribedRun(options) === undefined)
-    describingRun(options, ({ digest }) => digest === original.digest, { focuses: [original.focus] });
+    describingRun({ ...options, focuses: [original.focus] }, ({ digest }) => digest === original.digest);
   const key = finding?.key;
   const recorded = { ...run, ...recordDiagram(options, limits, finding) };
   const needs = recorded.result.digest === original?.digest ? run.counterexample?.needs : undefined;

@@ -5,7 +5,7 @@ import { type EventFilter, isUntil } from '../explain/trace/event-list.ts';
 import { RunLog } from '../explain/trace/run-log.ts';
 import { ExitCode } from '../judge/exit-codes.ts';
 import { findingLogLines, type LogLine, logLines } from '../report/log-text.ts';
-import { runWithDetails, withRecordedExit } from '../run/index.ts';
+import { runCase, withRecordedExit } from '../run/index.ts';
 import type { TraceEntry, Tracer } from '../simulator/index.ts';
 import { chooseNodes, type LogRequest, requireLogName } from './live-log.ts';
 import { differenceText, type OpenedRun, openRun, type RunChoice } from './open-run.ts';
@@ -44,7 +44,7 @@ export function replayLogs(
 
 function execute(opened: OpenedRun, tracer: Tracer | undefined, until: EventFilter['until'], watch: RunWatch) {
   const { failure, options, withErrors } = opened;
-  const ran = watch.unlessInterrupted(() => withErrors(() => runWithDetails(options, { tracer })));
+  const ran = watch.unlessInterrupted(() => withErrors(() => runCase({ ...options, tracer })));
   const { result, details } = withRecordedExit(ran, failure?.finding);
   return { result, details, findings: findingLogLines(result).filter((finding) => isUntil(finding, until)) };
 }

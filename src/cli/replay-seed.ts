@@ -17,7 +17,7 @@ import {
   hasFinding,
   type RunReport,
   type RunResult,
-  runWithDetails,
+  runCase,
   traceOf,
   withDescribingTrace,
 } from '../run/index.ts';
@@ -76,7 +76,7 @@ export async function replaySeed(
 
 function execute({ options }: OpenedRun, request: ReplayRequest, watch: RunWatch): RunResult & RunReport {
   const { result, details } = withTrace(request, options, (tracer) =>
-    watch.unlessInterrupted(() => runWithDetails(options, { tracer, keepsTrace: true })),
+    watch.unlessInterrupted(() => runCase({ ...options, tracer, keepsTrace: true })),
   );
   const judged = { ...result, ...judgeRun(result, { kind: 'passed' }) };
   const finding = findingToShow(judged);

@@ -1,16 +1,18 @@
 /** Finds the first event in which two executions of a run differ, and describes it. */
 
 import { getOrCreate } from '../base/maps.ts';
-import { nodeNamerOf, type RunDetails, runUnjudged } from '../run/index.ts';
+import { nodeNamerOf, type RunDetails, runCase } from '../run/index.ts';
 import type { DescribedEvent, FirstDifference } from '../run/non-determinism.ts';
-import type { ExecutionOptions, RunOptions } from '../run/options.ts';
+import type { RunOptions } from '../run/options.ts';
 import { findDivergence, type TraceEntry } from '../simulator/index.ts';
 import { describeEvent } from './trace/describe.ts';
 import { maskedEntries } from './trace/masked-trace.ts';
 
 export function findFirstDifference(options: RunOptions, isShared: boolean): FirstDifference | undefined {
-  const executeWith = (isolateProcesses: boolean) => (executionOptions: ExecutionOptions) =>
-    runUnjudged(options, { ...executionOptions, isolateProcesses });
+  const executeWith =
+    (isolateProcesses: boolean): Execute =>
+    (records) =>
+      runCase({ ...options, ...records, isolateProcesses }, 'unjudged').details;
   const view = firstDivergence(executeWith(false), executeWith(isShared));
   if (view === undefined) return undefined;
   const { event, first, second } = view;
@@ -32,7 +34,7 @@ function eventAt(index: number, events: readonly DescribedEvent[]): DescribedEve
 }
 
 /** Executes a run with these options. */
-export type Execute = (executionOptions: ExecutionOptions) => RunDetails;
+export type Execute = (records: Pick<RunOptions, 'checkpoints' | 'tracer'>) => RunDetails;
 
 /** The first event in which two runs differ. */
 export interface DivergenceView {

@@ -15,7 +15,7 @@ import type { TrafficSample } from './counters/traffic-sampler.ts';
 import type { Execution } from './execution.ts';
 import { type Focus, keyOfFocus } from './focus.ts';
 import type { InjectedFault } from './nemesis/nemesis.ts';
-import type { ExecutionOptions } from './options.ts';
+import type { RunOptions } from './options.ts';
 import { recordedCaseOf } from './recorded-case.ts';
 import type { RunResult } from './result.ts';
 import type { PhaseStart } from './script/script-run.ts';
@@ -25,6 +25,8 @@ export interface RunDetails extends Pick<RunResult, 'digest' | 'events' | 'virtu
   /** The system joined with the case. */
   readonly scenario: Scenario;
   readonly end: EndReason;
+  /** The resource of the real machine that the run has used up, if any. Not masked. */
+  readonly exhaustedResource: string | undefined;
   /** The check of `RunOptions.stopsAt`, if a violation has ended the run. */
   readonly stoppedAt: string | undefined;
   readonly cutOffEvent: Execution['cutOffEvent'];
@@ -155,13 +157,14 @@ export function nodeNamerOf({ nodeNames }: RunDetails): NameOf {
   return (id) => nodeNames[id] ?? 'the environment';
 }
 
-export function detailsOf(execution: Execution, { keepsTrace }: ExecutionOptions): RunDetails {
+export function detailsOf(execution: Execution, { keepsTrace }: RunOptions): RunDetails {
   const { simulator, checker, phases, nemesis, diagnosis, secrets } = execution;
   const { setupStartUs, workloadStartUs, recoveryEndUs, tests } = phases;
   const { recorded, determined = [] } = simulator.decisions;
   return {
     scenario: execution.scenario,
     end: execution.end,
+    exhaustedResource: simulator.exhaustedResource,
     stoppedAt: execution.stoppedAt,
     cutOffEvent: execution.cutOffEvent,
     isFinished: execution.isFinished,

@@ -14,7 +14,7 @@ export type { Evidence, TimelineStep } from './evidence.ts';
 export type { Focus } from './focus.ts';
 export { type RunInProgress, takeAbortedRun, withWatcher } from './in-progress.ts';
 export type { SelfCheck } from './non-determinism.ts';
-export { describingRun, latestDescribedRun, observe, withDescribingTrace } from './observe.ts';
+export { describingRun, latestDescribedRun, outcomeOfRepetition, withDescribingTrace } from './observe.ts';
 export type { LiveRun, Progress, RunOptions, System } from './options.ts';
 export {
   type Backlog,
@@ -39,7 +39,7 @@ export {
   type Stuck,
   shortRunName,
 } from './result.ts';
-export { type FinishedRun, run, runUnjudged, runWithDetails } from './run.ts';
+export { type FinishedRun, runCase } from './run.ts';
 export { SecretsSoFar } from './secrets.ts';
 export { knownNamesOf, machineNameOf, nodeNamesOf } from './setup/known-names.ts';
 export { buildNodeLayout, SetupError } from './setup/layout.ts';

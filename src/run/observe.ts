@@ -6,8 +6,8 @@ import { platform } from '../base/platform/index.ts';
 import { placeholder, type TraceEntry } from '../simulator/index.ts';
 import { type RunDetails, traceOf } from './details.ts';
 import { type Focus, isLong, keyOfFocus } from './focus.ts';
-import type { ExecutionOptions, RunOptions } from './options.ts';
-import { type FinishedRun, runUnjudged, runWithDetails } from './run.ts';
+import type { RunOptions } from './options.ts';
+import { type FinishedRun, runCase } from './run.ts';
 import type { Trace } from './trace.ts';
 
 /** `cut-off`: a limit of wall time or memory has ended the repetition early, as on a busy machine. */
@@ -20,14 +20,10 @@ type Repetition =
 /** Compares a repetition with the original run. */
 type IsSame = (repeated: RunDetails) => boolean;
 
-/** Repeats the run that `options` gave, with these observers. `digest` is that of the original run. */
-export function observe(
-  options: RunOptions,
-  digest: string,
-  observers: ExecutionOptions,
-): { readonly outcome: Outcome } {
-  const details = runUnjudged(silenced(options), observers);
-  return { outcome: details.digest === digest ? 'same' : outcomeOfDifferent(details) };
+/** Repeats a run, and compares it with the `digest` of the original run. */
+export function outcomeOfRepetition(options: RunOptions, digest: string): Outcome {
+  const { details } = runCase(silenced(options), 'unjudged');
+  return details.digest === digest ? 'same' : outcomeOfDifferent(details);
 }
 
 /** Has at most one run, and only as long as its case exists. */
@@ -45,22 +41,22 @@ export function latestDescribedRun({ system, case: given, stopsAt, cutOffEvent }
  * code, and a program with V8's own promise hooks sees further promises. So a difference counts only if a second
  * repetition without them differs too.
  */
-export function describingRun(options: RunOptions, isSame: IsSame, settings: ExecutionOptions): Repetition {
+export function describingRun(options: RunOptions, isSame: IsSame): Repetition {
   latest = new WeakMap();
-  const isLongRun = settings.focuses?.some(({ runEvents }) => isLong(runEvents, options.system.code.cost));
+  const isLongRun = options.focuses?.some(({ runEvents }) => isLong(runEvents, options.system.code.cost));
   // Otherwise the heap grows on top of the original run's garbage: with 10,000 clients to 1,000 MB instead of 680.
   if (isLongRun) platform.heap?.collectGarbage();
-  const repetition = repeatWithRecords(silenced(options), isSame, { ...settings, keepsTrace: true });
+  const repetition = repeatWithRecords({ ...silenced(options), keepsTrace: true }, isSame);
   if (repetition.outcome === 'same') latest.set(options.case, { options, run: repetition.run });
   return repetition;
 }
 
-function repeatWithRecords(options: RunOptions, isSame: IsSame, settings: ExecutionOptions): Repetition {
-  const described = runWithDetails(options, { ...settings, describes: true });
+function repeatWithRecords(options: RunOptions, isSame: IsSame): Repetition {
+  const described = runCase({ ...options, describes: true });
   if (isSame(described.details)) return { outcome: 'same', run: described };
   const outcome = outcomeOfDifferent(described.details);
   if (!(described.details.hasStates || options.system.code.hasSources)) return { outcome };
-  const plain = runWithDetails(options, settings);
+  const plain = runCase(options);
   const { details } = plain;
   if (!isSame(details)) return { outcome: outcomeOfDifferent(details) };
   const traces = details.traces.map((trace) => {
@@ -84,7 +80,7 @@ export function withDescribingTrace(
   if (hasRecords && focuses.every((focus) => hasTraceFor(focus, details, options))) return details;
   const expectedEnd = cutOffEvent === undefined ? end : 'cut-off';
   const isSame = (repeated: RunDetails) => repeated.digest === digest && repeated.end === expectedEnd;
-  const { outcome, run } = describingRun({ ...options, cutOffEvent }, isSame, { focuses });
+  const { outcome, run } = describingRun({ ...options, cutOffEvent, focuses }, isSame);
   if (run !== undefined) return { ...details, trace: run.details.trace, traces: run.details.traces };
   if (outcome === 'cut-off') return details;
   const traces = (trace === undefined ? [emptyTrace] : details.traces).map((each) => ({
@@ -104,7 +100,7 @@ function hasTraceFor(focus: Focus, details: RunDetails, { system }: RunOptions):
 }
 
 function silenced(options: RunOptions): RunOptions {
-  return { ...options, onMilestone: undefined, mayBeCutOff: false };
+  return { ...options, tracer: undefined, onMilestone: undefined, mayBeCutOff: false };
 }
 
 function outcomeOfDifferent({ end }: RunDetails): 'different' | 'cut-off' {

@@ -37,8 +37,9 @@ export interface System {
   readonly scenario: Scenario;
 }
 
-export interface RunOptions {
-  readonly system: System;
+/** The inputs of a run come first. The later options choose what it records, and who watches it. */
+export interface RunOptions<Loaded extends System = System> {
+  readonly system: Loaded;
   readonly case: Case;
   /**
    * Ends the run as soon as this check reports this key. Only for the shrinker, and for the replay of its runs. Most
@@ -54,8 +55,10 @@ export interface RunOptions {
    * started in an earlier run: then even a client that never logs in is a finding.
    */
   readonly isFirstStart?: boolean | undefined;
-  /** Receives every event. */
-  readonly tracer?: Tracer | undefined;
+  /** Makes a misuse of tutti's API an error in the setup, where it would otherwise be a finding. */
+  readonly rejectsMisuse?: boolean;
+  /** A debugger must see each event once, so the run is never restarted, and a failed program is no error. */
+  readonly isDebugged?: boolean;
   /** Called periodically during the run. */
   readonly onProgress?: ((progress: Progress) => void) | undefined;
   /** Called when a run of real programs reaches a milestone, such as the first delivery; again after a restart. */
@@ -64,10 +67,7 @@ export interface RunOptions {
   readonly compressesDeliveries?: boolean;
   /** For tests. If false, no wait ends early (`recovery/README.md`). The findings must stay the same. */
   readonly takesShortcuts?: boolean;
-}
-
-/** Options for recording an execution. They do not change its events. */
-export interface ExecutionOptions {
+  /** Receives every event. */
   readonly tracer?: Tracer | undefined;
   /**
    * Keeps the trace and a record of each node, even if this system keeps no trace by default (`RunCost.keepsTrace`).

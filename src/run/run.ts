@@ -15,31 +15,18 @@ import { describeFullMemory, type SimNode } from '../simulator/index.ts';
 import { describeSeed } from '../simulator/random/index.ts';
 import { faultBandsOf } from './counters/fault-bands.ts';
 import { detailsOf, lacksSecondReceiver, type RunDetails } from './details.ts';
-import { type Execution, execute, executeOnce, isCutOff, isEarlyEnd } from './execution.ts';
+import { type Execution, execute, isCutOff, isEarlyEnd } from './execution.ts';
 import { boundsOf } from './facts/bounds.ts';
 import { failedGroupsOf, mostFailedOf } from './facts/failed-groups.ts';
 import { finalReadsOf } from './facts/final-reads.ts';
 import { allowedExitsOf, findingsOf } from './facts/findings.ts';
 import { type RunCounts, skippedFaultWarnings, smallClusterWarnings, unmetExpectations } from './facts/unmet.ts';
-import type { ExecutionOptions, RunOptions } from './options.ts';
+import type { RunOptions } from './options.ts';
 import { recordedAttackOf } from './recorded-case.ts';
 import type { FinalReads, RunResult } from './result.ts';
 import { maskedResult, maskingErrors } from './secrets.ts';
 import { SetupError } from './setup/layout.ts';
 import { ProgramSetupError } from './setup/program-setup-error.ts';
-
-/**
- * Executes one run, from system and case to its verdict. Synchronous, and a pure function of the
- * two. The result has no evidence.
- *
- * @throws SetupError when the system and the case do not fit each other, or a program misuses `tutti/user`.
- */
-export function run(options: RunOptions): RunResult {
-  const execution = execute(options, { tracer: options.tracer });
-  const result = resultOf(options, execution);
-  maskingErrors(execution.secrets, () => rejectMisuse(result, execution, options));
-  return maskedResult(execution.secrets, result);
-}
 
 /** A run that has ended and was judged, as plain data. */
 export interface FinishedRun {
@@ -51,32 +38,32 @@ export interface FinishedRun {
   readonly sightings?: readonly Violation[];
 }
 
-/** @throws SetupError like `run`, except that a misuse of tutti's API throws only if `rejectsMisuse` is set. */
-export function runWithDetails(
-  options: RunOptions,
-  executionOptions: ExecutionOptions & { readonly rejectsMisuse?: boolean },
-): FinishedRun {
-  const execution = execute(options, executionOptions);
+/**
+ * Executes one run, from system and case to its verdict. Every run begins here. Synchronous, and a pure function of the
+ * system and the case. The result has no evidence.
+ *
+ * An `unjudged` run has no findings and no verdict, which saves the checker's pass over the history.
+ *
+ * @throws SetupError if the system and the case do not fit each other, or as `rejectsMisuse` says.
+ */
+export function runCase(options: RunOptions): FinishedRun;
+export function runCase(options: RunOptions, mode: 'unjudged'): Pick<FinishedRun, 'details'>;
+export function runCase(options: RunOptions, mode?: 'unjudged'): Pick<FinishedRun, 'details'> {
+  const execution = execute(options);
+  return mode === 'unjudged' ? { details: detailsOf(execution, options) } : judged(execution, options);
+}
+
+function judged(execution: Execution, options: RunOptions): FinishedRun {
   const allowedExits = allowedExitsOf(execution);
   const result = resultOf(options, execution);
   const { secrets } = execution;
-  if (executionOptions.rejectsMisuse) maskingErrors(secrets, () => rejectMisuse(result, execution, options));
+  if (options.rejectsMisuse) maskingErrors(secrets, () => rejectMisuse(result, execution, options));
   // Only a failure file needs the attack, which costs 4% of a short run.
   const attack = result.findings.length + allowedExits.length > 0 ? recordedAttackOf(execution) : undefined;
-  const details = { ...detailsOf(execution, executionOptions), attack };
+  const details = { ...detailsOf(execution, options), attack };
   const finished = { result: maskedResult(secrets, result), details, allowedExits: masked(secrets, allowedExits) };
-  if (!executionOptions.listsSightings) return finished;
+  if (!options.listsSightings) return finished;
   return { sightings: masked(secrets, execution.checker.findings(execution.isFinished).sightings()), ...finished };
-}
-
-/** Executes a run without computing findings or a verdict. This saves the checker's pass over the history. */
-export function runUnjudged(options: RunOptions, executionOptions: ExecutionOptions): RunDetails {
-  return detailsOf(execute(options, executionOptions), executionOptions);
-}
-
-/** Executes the run exactly once and returns its digest. There is no retry, because a debugger must see each event once. */
-export function runUnderDebugger(options: RunOptions): string {
-  return executeOnce(options, {}).simulator.digest.hex();
 }
 
 function resultOf(options: RunOptions, execution: Execution): RunResult {

@@ -21,8 +21,8 @@ import {
 import { pagesOf } from './details.ts';
 import type { LiveRun, RunOptions } from './options.ts';
 import type { RunReport, RunResult } from './result.ts';
-import { type FinishedRun, runWithDetails } from './run.ts';
-import { executeUntil, type StopPoint, stateOf } from './stop-point.ts';
+import { type FinishedRun, runCase } from './run.ts';
+import { type StopPoint, stateOf, withStopPoint } from './stop-point.ts';
 
 export interface Screens {
   readonly atUs: number;
@@ -83,7 +83,8 @@ export function screensAt(options: RunOptions, stopPoint: StopPoint, finding: Ma
       }),
     );
   };
-  const { secrets } = executeUntil(options, stopPoint, epilogue, (entry) => messages.record(entry));
+  const stopping = withStopPoint({ ...options, tracer: messages }, stopPoint, epilogue);
+  const { secrets } = runCase(stopping, 'unjudged').details;
   return {
     ...screens,
     pages: screens.pages.map((page) => (page.remark ? { ...page, remark: masked(secrets, page.remark) } : page)),
@@ -196,6 +197,6 @@ export function tracePages(options: RunOptions, from: StopPoint = { atUs: 0 }): 
       );
     });
   };
-  const finished = runWithDetails(options, { tracer: { record: (entry) => onEntry(entry) }, onStart });
+  const finished = runCase({ ...options, tracer: { record: (entry) => onEntry(entry) }, onStart });
   return { ...finished, zips, gaps };
 }

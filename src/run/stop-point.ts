@@ -1,9 +1,10 @@
 /** Repeats a run up to a stop point, so that its simulated machines can be inspected. */
+import { defined } from '../base/assert.ts';
 import { masked } from '../base/secrets.ts';
 import type { NodeId } from '../contract/index.ts';
 import type { ExecEnd, ExecRequest, SimNode, Simulator, TraceEntry } from '../simulator/index.ts';
-import { type Execution, execute } from './execution.ts';
 import type { LiveRun, RunOptions } from './options.ts';
+import { runCase } from './run.ts';
 
 /**
  * Where to stop a run: after the given event, or after all events up to the given time. If one fault causes several
@@ -12,21 +13,21 @@ import type { LiveRun, RunOptions } from './options.ts';
 export type StopPoint = { readonly event: number } | { readonly atUs: number };
 
 /**
- * `epilogue` runs at the stop point (see `Simulator.setEpilogue`), and `onEntry` gets each trace entry. The simulated
+ * Adds the hooks that stop a run at `stopPoint`, where `epilogue` then runs (see `Simulator.setEpilogue`). The simulated
  * disks stay readable afterwards.
  */
-export function executeUntil(
+export function withStopPoint(
   options: RunOptions,
   stopPoint: StopPoint,
   epilogue?: (simulator: Simulator) => void,
-  onEntry?: (entry: TraceEntry) => void,
-): Pick<Execution, 'simulator' | 'end' | 'secrets'> {
+): RunOptions {
   let stop: () => void;
   const record = (entry: TraceEntry) => {
     if ('event' in stopPoint && entry.event === stopPoint.event) stop();
-    onEntry?.(entry);
+    options.tracer?.record(entry);
   };
-  const onStart = ({ simulator, freezeFaults }: LiveRun) => {
+  const onStart = (live: LiveRun) => {
+    const { simulator, freezeFaults } = live;
     let hasStopped = false;
     stop = () => {
       if (!hasStopped) simulator.stop();
@@ -42,9 +43,19 @@ export function executeUntil(
       if (epilogue === undefined) simulator.stop();
       else epilogue(simulator);
     });
+    options.onStart?.(live);
   };
-  const { simulator, end, secrets } = execute(options, { tracer: { record }, onStart });
-  return { simulator, end, secrets };
+  return { ...options, tracer: { record }, onStart };
+}
+
+/** Returns a node as it is at a stop point. */
+export function nodeAt(options: RunOptions, stopPoint: StopPoint, id: NodeId): SimNode {
+  let node: SimNode | undefined;
+  const onStart = ({ simulator }: LiveRun) => {
+    node = simulator.node(id);
+  };
+  runCase(withStopPoint({ ...options, onStart }, stopPoint), 'unjudged');
+  return defined(node, 'the node of a run that has started');
 }
 
 export type ExecOutcome =
@@ -85,15 +96,15 @@ export function execAt(
     simulator.node(id).disk.removeLatency();
     simulator.exec(id, { words, write, onEnd: end });
   };
-  const onEntry = ({ node, what, detail }: TraceEntry) => {
+  const record = ({ node, what, detail }: TraceEntry) => {
     if (node !== id) return;
     if (what === 'violation') end?.({ type: 'program-ended', reason: detail.description });
     if (what === 'exit-reason') end?.({ type: 'program-ended', reason: detail });
     if (what === 'crash') end?.({ type: 'program-ended', reason: 'SIGKILL' });
   };
-  const stopped = executeUntil(options, stopPoint, epilogue, onEntry);
-  const reason = stopped.simulator.exhaustedResource ?? `the run reaches its limit (${stopped.end})`;
-  return masked(stopped.secrets, outcome ?? { type: 'limit', reason });
+  const { details } = runCase(withStopPoint({ ...options, tracer: { record } }, stopPoint, epilogue), 'unjudged');
+  const reason = details.exhaustedResource ?? `the run reaches its limit (${details.end})`;
+  return masked(details.secrets, outcome ?? { type: 'limit', reason });
 }
 
 /**

@@ -3,8 +3,8 @@
  * events. The scenario is `raft-100k` with fewer members. The times are those of whole runs, with crashes and losses.
  */
 import { getOrCreate } from '../../src/base/maps.ts';
-import { run } from '../../src/run/index.ts';
 import { latencyDistribution } from '../../src/simulator/index.ts';
+import { run } from '../support/run.ts';
 import { bareLoop } from './bare-loop.ts';
 import { cpuUs } from './cpu.ts';
 import { optionsOf } from './options.ts';

@@ -4,10 +4,11 @@
  */
 import { describe, expect, it } from 'vitest';
 import type { AnyPacket, Protocol } from '../../src/contract/index.ts';
-import { knownNamesOf, protocolSystem, run } from '../../src/run/index.ts';
+import { knownNamesOf, protocolSystem } from '../../src/run/index.ts';
 import { parseScenario } from '../../src/scenario/index.ts';
 import { chat, type Laziness } from '../support/fixtures/lazy/chat.ts';
 import { causesOf, reasonOf } from '../support/results.ts';
+import { run } from '../support/run.ts';
 import { optionsOf } from '../support/run-options.ts';
 
 /** One client is frozen for a while; nothing else happens, and a chat without ambition passes. */

@@ -5,7 +5,7 @@
 
 import { expect, it } from 'vitest';
 import { explainFinding } from '../../src/explain/index.ts';
-import { runWithDetails, traceOf } from '../../src/run/index.ts';
+import { runCase, traceOf } from '../../src/run/index.ts';
 import { caseOf } from '../../src/scenario/index.ts';
 import { prepareText } from '../support/failures.ts';
 import { inRotation } from '../support/rotation.ts';
@@ -59,7 +59,7 @@ it.each(inRotation(5, Object.entries(scripts)))('%s', (VARIANT, script) => {
   const outcomeOf = (seed: number, keepsTrace: boolean) => {
     const code = { ...prepared.code, cost: { ...prepared.code.cost, keepsTrace } };
     const options = { system: { ...prepared, code }, case: caseOf(prepared.scenario, String(seed)) };
-    const { result, details } = runWithDetails(options, {});
+    const { result, details } = runCase(options);
     const { verdict, findings } = result;
     for (const finding of keepsTrace ? findings : [])
       expect(explainFinding(traceOf(details), result, finding).evidence?.steps.length).toBeGreaterThan(0);

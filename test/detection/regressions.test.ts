@@ -7,7 +7,7 @@ import { expect, it } from 'vitest';
 import { replay } from '../../src/api/index.ts';
 import { raftChatWith } from '../../src/protocols/raft-chat/index.ts';
 import { correctRules, type Rules } from '../../src/protocols/raft-chat/state/rules.ts';
-import { decisionsOf, protocolSystem, runWithDetails } from '../../src/run/index.ts';
+import { decisionsOf, protocolSystem, runCase } from '../../src/run/index.ts';
 import { preparedOf } from '../support/failures.ts';
 
 const folder = 'scenarios/protocols/regressions';
@@ -39,6 +39,6 @@ it.each(Object.entries(mutants))('%s fails only with its mutant, which uses ever
     expect(finding).toMatchObject({ key: failure.finding.key, faults: failure.finding.faults });
 
   const system = { ...preparedOf(failure.scenario!), code: protocolSystem(protocol) };
-  const { details } = runWithDetails({ system, case: failure.case }, { recordDecisions: true });
+  const { details } = runCase({ system, case: failure.case, recordDecisions: true });
   expect(decisionsOf(details).case.pins).toEqual(expect.arrayContaining([...failure.case.pins]));
 });

@@ -7,7 +7,7 @@ import type { HistoryEvent } from '../../src/checker/index.ts';
 import { invariants } from '../../src/checker/invariants/index.ts';
 import { isLivenessKind } from '../../src/contract/guarantees.ts';
 import { completeGuarantees, type FindingKind, type StatedGuarantees } from '../../src/contract/index.ts';
-import { type RunOptions, runWithDetails } from '../../src/run/index.ts';
+import { type RunOptions, runCase } from '../../src/run/index.ts';
 import { caseOfSeed } from '../../src/search/load/generated.ts';
 import { Choices } from './oracle/choices.ts';
 import { combinations, verdictOf, withAnomalies } from './oracle/messages/histories.ts';
@@ -32,7 +32,7 @@ type BrokenRun = typeof brokenRuns extends fc.Arbitrary<infer Value> ? Value : n
 function runOf({ system: { protocol, mutant }, seed }: BrokenRun, guarantees = {}, extra: Partial<RunOptions> = {}) {
   const prepared = prepareScenario({ protocol, chaos: 'everything' }, {});
   const drawn = { ...caseOfSeed(prepared, String(seed)), guarantees: completeGuarantees(guarantees) };
-  return runWithDetails({ system: { ...prepared, mutant }, case: drawn, ...extra }, {});
+  return runCase({ system: { ...prepared, mutant }, case: drawn, ...extra });
 }
 
 const resultOf = (...inputs: Parameters<typeof runOf>) => runOf(...inputs).result;

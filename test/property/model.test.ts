@@ -37,7 +37,7 @@ function traceWith(model: Partial<Model>, set: readonly string[], seed: number):
     operations: [{ at: '10s', client: 'c1', broadcast: 'general' }],
   } as const;
   const options = statedOptions(prepareScenario(scenario, { set }), String(seed));
-  return traceOf(execute(options, { keepsTrace: true })).entries;
+  return traceOf(execute({ ...options, keepsTrace: true })).entries;
 }
 
 const peer = fc.constantFrom('c1', 'c2', 'c3');
@@ -206,7 +206,7 @@ it.each<[Model['faulty'], number]>([
     await fc.assert(
       fc.property(faultsOf(crash), fc.nat(), (faults, seed) => {
         const options = statedOptions(prepareScenario(scenario, { set: [faults] }), String(seed));
-        expect(mostDownIn(traceOf(execute(options, { keepsTrace: true })).entries)).toBeLessThanOrEqual(limit);
+        expect(mostDownIn(traceOf(execute({ ...options, keepsTrace: true })).entries)).toBeLessThanOrEqual(limit);
       }),
       { numRuns: runs(200) },
     );

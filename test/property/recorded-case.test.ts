@@ -1,13 +1,14 @@
 /** A recorded case has no seed, and lists each step and each decision. It repeats its run exactly, also from a file. */
 import { describe, expect, it } from 'vitest';
 import { prepareScenario } from '../../src/api/inputs.ts';
-import { type RunOptions, run } from '../../src/run/index.ts';
+import type { RunOptions } from '../../src/run/index.ts';
 import { caseSchema, printCase } from '../../src/scenario/case-data.ts';
 import type { Case } from '../../src/scenario/index.ts';
 import { overridesOf } from '../../src/scenario/steps.ts';
 import { idOf } from '../../src/simulator/random/index.ts';
 import { overrideOf } from '../support/decisions.ts';
 import { prepareText } from '../support/failures.ts';
+import { run } from '../support/run.ts';
 import { optionsOf as optionsOfScenario, recordedCase, statedOptions } from '../support/run-options.ts';
 import { portableFiles, shipped, shippedFile } from '../support/shipped.ts';
 import { isThorough } from '../support/thorough.ts';

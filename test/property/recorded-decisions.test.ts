@@ -1,10 +1,11 @@
 import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
-import { protocolSystem, type RunOptions, run } from '../../src/run/index.ts';
+import { protocolSystem, type RunOptions } from '../../src/run/index.ts';
 import { caseOf, type Scenario } from '../../src/scenario/index.ts';
 import { registry } from '../../src/search/load/built-in-protocols.ts';
 import type { RecordedDecision, Schedule } from '../../src/simulator/random/index.ts';
 import { overrideOf } from '../support/decisions.ts';
+import { run } from '../support/run.ts';
 import { recordedDecisions, scheduleOfSeed } from '../support/run-options.ts';
 import { shipped } from '../support/shipped.ts';
 import { runs } from './runs.ts';

@@ -3,11 +3,12 @@
 import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { prepareScenario } from '../../src/api/inputs.ts';
-import { type RunOptions, type RunResult, run } from '../../src/run/index.ts';
+import type { RunOptions, RunResult } from '../../src/run/index.ts';
 import { caseOfSeed } from '../../src/search/load/generated.ts';
 import { ReferenceSystem } from '../detection/seeded-bugs/systems.ts';
 import { chatFile, chatProgram, lateCrash } from '../support/fixture-chat.ts';
 import { mutants } from '../support/mutants.ts';
+import { run } from '../support/run.ts';
 import { statedOptions } from '../support/run-options.ts';
 import { runs } from './runs.ts';
 

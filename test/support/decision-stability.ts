@@ -85,7 +85,7 @@ function faultsOf(options: RunOptions): Faults {
   const record = (entry: TraceEntry) => {
     if (isSent(entry)) sent.push(entry);
   };
-  const { simulator } = execute(options, { recordDecisions: true, tracer: { record } });
+  const { simulator } = execute({ ...options, recordDecisions: true, tracer: { record } });
   const recorded = simulator.decisions.recorded ?? [];
   const values = new Map(recorded.map(({ decisionId, value }) => [decisionId, value]));
   const contents = contentsOf(sent, options, (id) => simulator.node(id).name);

@@ -7,7 +7,7 @@ import { historyLines } from '../../src/cli/history.ts';
 import { isLivenessKind } from '../../src/contract/guarantees.ts';
 import type { Violation, ViolationDetails } from '../../src/contract/index.ts';
 import { execute } from '../../src/run/execution.ts';
-import { type RunOptions, runWithDetails } from '../../src/run/index.ts';
+import { type RunOptions, runCase } from '../../src/run/index.ts';
 import { checkHistory } from '../../src/run/logs/check.ts';
 import { Recording } from '../../src/run/logs/recording.ts';
 import { causesOf } from './results.ts';
@@ -24,7 +24,7 @@ const needPositions = ['read-without-no-op', 'fresh-by-empty-log', 'fetch-before
 const isAboutDeliveries = ({ check, kind }: Violation) => check in messageChecks && !isLivenessKind(kind);
 
 function runAndJudge(options: RunOptions) {
-  const { result } = runWithDetails(options, {});
+  const { result } = runCase(options);
   const recording = new Recording();
   recording.read('run.jsonl', historyLines(options));
   expect(recording.errors).toEqual([]);
@@ -38,7 +38,7 @@ function runAndJudge(options: RunOptions) {
 export function expectSameFindings(options: RunOptions): void {
   const { result, isFinished, judgement } = runAndJudge(options);
   const logged = judgement.findings.map(essence);
-  const direct = execute(options, {}).checker.messages.findings(isFinished);
+  const direct = execute(options).checker.messages.findings(isFinished);
   const losesServers = result.faults.has('retire') || result.faults.has('wipe');
   // A log does not show when clients were connected, so it exempts no delay for that reason.
   const withoutDelays = (counts: typeof direct.counts) => ({

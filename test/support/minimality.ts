@@ -1,13 +1,13 @@
 import { expect } from 'vitest';
 import { describeKey } from '../../src/checker/index.ts';
 import { covers } from '../../src/judge/index.ts';
-import { run } from '../../src/run/index.ts';
 import type { Case } from '../../src/scenario/index.ts';
 import type { Failure } from '../../src/search/failures/failure.ts';
 import { failureText, readFailure } from '../../src/search/failures/file-text.ts';
 import { replayOptionsOf } from '../../src/search/failures/replay.ts';
 import { shrink } from '../../src/search/failures/shrink/index.ts';
 import { failing } from './failures.ts';
+import { run } from './run.ts';
 
 /**
  * Shrinks the first failure from a seed on to at most `most` elements, and checks minimality without trusting the shrinker:

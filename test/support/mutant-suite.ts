@@ -4,11 +4,11 @@
  */
 
 import { expect, it } from 'vitest';
-import { run } from '../../src/run/index.ts';
 import { caseOf } from '../../src/scenario/index.ts';
 import { expectSameFindings } from './exported-history.ts';
 import { aimOf, catchMutant, type mutants } from './mutants.ts';
 import { violatedPropertiesOf } from './results.ts';
+import { run } from './run.ts';
 
 /** The mutants of `npm test`. Together they break each of the four guarantees, and liveness. */
 const sample = ['ack-before-sync', 'late-page-follows', 'applies-repeats', 'short-page-is-end', 'waits-for-everyone'];

@@ -1,10 +1,11 @@
 /** All mutants, each with a scenario that is aimed at its bug, and the search for a seed that catches it there. */
 
 import type { Protocol, Violation } from '../../src/contract/index.ts';
-import { protocolSystem, type RunOptions, run } from '../../src/run/index.ts';
+import { protocolSystem, type RunOptions } from '../../src/run/index.ts';
 import type { Scenario } from '../../src/scenario/index.ts';
 import { registry } from '../../src/search/load/built-in-protocols.ts';
 import { violatedPropertiesOf } from './results.ts';
+import { run } from './run.ts';
 import { optionsOf } from './run-options.ts';
 import { shipped } from './shipped.ts';
 

@@ -29,10 +29,10 @@ export function scheduleOfSeed(seed: string): Schedule {
 
 /** A case for the same run that needs no seed. */
 export function recordedCase(options: RunOptions): Case {
-  return recordedCaseOf(execute(options, { recordDecisions: true }));
+  return recordedCaseOf(execute({ ...options, recordDecisions: true }));
 }
 
 /** The decisions of a run that differ from their defaults, in order. */
 export function recordedDecisions(options: RunOptions): readonly RecordedDecision[] {
-  return execute(options, { recordDecisions: true }).simulator.decisions.recorded ?? [];
+  return execute({ ...options, recordDecisions: true }).simulator.decisions.recorded ?? [];
 }

@@ -3,13 +3,13 @@ import { type LoadOptions, loadScenario, type Run, type ScenarioSource, simulate
 import { prepareScenario, withInputErrors } from '../../src/api/inputs.ts';
 import type { RunResult } from '../../src/run/index.ts';
 import { type Case, caseOf } from '../../src/scenario/index.ts';
-import { executeCase } from '../../src/search/load/execute.ts';
+import { explainableRun } from '../../src/search/load/explainable-run.ts';
 
 /** Halves the cost of a failing run of programs, which `simulate` repeats for its timeline. */
 export function simulateWithoutTimeline(source: ScenarioSource, change = (given: Case) => given): RunResult {
   const prepared = prepareScenario(source, {});
   const given = change(caseOf(prepared.scenario));
-  return withInputErrors(prepared, () => executeCase(prepared, given).result);
+  return withInputErrors(prepared, () => explainableRun({ system: prepared, case: given }).result);
 }
 
 /** Simulates a case that no scenario can state. */

@@ -1,6 +1,6 @@
 /** Runs one program alone in the simulator, and collects its output. */
 import { join } from 'node:path';
-import { type RunOptions, type RunResult, runWithDetails, SetupError } from '../../src/run/index.ts';
+import { type RunOptions, type RunResult, runCase, SetupError } from '../../src/run/index.ts';
 import { caseOf } from '../../src/scenario/index.ts';
 import { prepare } from '../../src/search/load/prepare.ts';
 import type { TraceEntry } from '../../src/simulator/index.ts';
@@ -46,7 +46,7 @@ export function runAlone(folder: string, file: string, options: LoneOptions = {}
     if (output !== undefined) printed.push(output);
   };
   const runOptions = { system: prepared, case: caseOf(prepared.scenario, String(seed)) };
-  const { result } = runWithDetails(runOptions, { tracer: { record }, rejectsMisuse: true });
+  const { result } = runCase({ ...runOptions, tracer: { record }, rejectsMisuse: true });
   const ending = printed.at(-1)?.startsWith('ends with ') ? printed.pop() : undefined;
   return { lines: linesOf(printed.join('')), ending, result, runOptions };
 }

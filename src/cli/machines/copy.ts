@@ -11,7 +11,7 @@ import { markOutputPath } from '../../base/files/output-marker.ts';
 import { createFolder } from '../../base/files/write.ts';
 import { ExitCode } from '../../judge/exit-codes.ts';
 import { pluralize } from '../../report/format.ts';
-import { executeUntil, type StopPoint } from '../../run/stop-point.ts';
+import { nodeAt, type StopPoint } from '../../run/stop-point.ts';
 import type { FileTreeNode, SimNode } from '../../simulator/index.ts';
 import { optionsOfVisit } from '../exec-words.ts';
 import { listNames } from '../open-run.ts';
@@ -36,7 +36,7 @@ export function copyFromMachine(
     throw InputError.of(flag, 'expected NODE:PATH and a destination', 'for example --copy db:/data out');
   const target = targetOf(destination, posix.basename(posix.resolve('/', path)) || name);
   const { options, node, stopPoint, when } = planVisit(given, request, { flag, name, until }, terminal);
-  const stoppedNode = executeUntil(options, stopPoint).simulator.node(node.id);
+  const stoppedNode = nodeAt(options, stopPoint, node.id);
   const tree = findFile(stoppedNode, path);
   if (tree === undefined)
     throw InputError.of(flag, `${node.name} has no ${path} ${when}`, describeNearestFolder(stoppedNode, path));

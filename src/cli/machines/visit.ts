@@ -12,10 +12,9 @@ import {
   type LiveRun,
   type RunDetails,
   type RunOptions,
-  runWithDetails,
+  runCase,
   withRecordedExit,
 } from '../../run/index.ts';
-import type { ExecutionOptions } from '../../run/options.ts';
 import type { StopPoint } from '../../run/stop-point.ts';
 import { didYouMean } from '../../scenario/values/wording.ts';
 import { compressCheckpoints, eventCount, type Failure, firstDifference } from '../../search/failures/failure.ts';
@@ -88,16 +87,14 @@ export function planStopPoint(
   { prepared, failure, options, withErrors }: OpenedRun,
   until: StopPoint | undefined,
   terminal: Terminal,
-  { onEntry, onStart }: Pick<ExecutionOptions, 'onStart'> & { readonly onEntry?: (entry: TraceEntry) => void } = {},
+  { onEntry, onStart }: Pick<RunOptions, 'onStart'> & { readonly onEntry?: (entry: TraceEntry) => void } = {},
 ): FinishedRun & { readonly stopPoint: StopPoint; readonly violation: Finding | undefined } {
   let eventsUntil = 0;
   const record = (entry: TraceEntry) => {
     onEntry?.(entry);
     if (until && 'atUs' in until && entry.atUs <= until.atUs) eventsUntil = entry.event;
   };
-  const finished = withErrors(() =>
-    runWithDetails(options, { tracer: { record }, checkpoints: { every: 1 }, onStart }),
-  );
+  const finished = withErrors(() => runCase({ ...options, tracer: { record }, checkpoints: { every: 1 }, onStart }));
   const { result, details } = withRecordedExit(finished, failure?.finding);
   const violation = findingToShow(result, failure?.finding);
   const stopPoint = until ?? { event: violation?.event ?? result.events };

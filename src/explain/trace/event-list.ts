@@ -2,7 +2,7 @@
 
 import type { NodeId } from '../../contract/index.ts';
 import type { TimelineStep } from '../../run/evidence.ts';
-import { runUnjudged } from '../../run/index.ts';
+import { runCase } from '../../run/index.ts';
 import { mentions } from '../../run/mentions.ts';
 import type { RunOptions } from '../../run/options.ts';
 import type { StopPoint } from '../../run/stop-point.ts';
@@ -65,7 +65,7 @@ export function eventListOf(
     entries.push(entry);
     if (entries.length >= 2 * keptEntries) entries = entries.slice(keptEntries);
   };
-  const { nodeNames, secrets } = runUnjudged(options, { tracer: { record } });
+  const { nodeNames, secrets } = runCase({ ...options, tracer: { record } }, 'unjudged').details;
   const nodes = nodeNames.filter((name) => name !== undefined);
   const isFollowed = follow === undefined ? () => true : followFilter(follow, nodes, entries);
   const nameOf = (id: NodeId) => nodes[id - 1] ?? 'the environment';

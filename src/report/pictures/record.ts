@@ -14,7 +14,7 @@ import {
   type RunOptions,
   type RunReport,
   type RunResult,
-  runWithDetails,
+  runCase,
   type TimelineStep,
   type Trace,
   traceOf,
@@ -63,7 +63,7 @@ interface RecordedDiagram {
  * @throws SetupError as `run` does.
  */
 export function recordDiagram(options: RunOptions, limits: DiagramLimits, recorded?: RecordedFinding): RecordedDiagram {
-  const ran = withRecordedExit(latestDescribedRun(options) ?? runWithDetails(options, { keepsTrace: true }), recorded);
+  const ran = withRecordedExit(latestDescribedRun(options) ?? runCase({ ...options, keepsTrace: true }), recorded);
   const finding = findingToShow(ran.result, recorded);
   const focuses = finding === undefined ? [] : [focusOn(finding, ran.details.events)];
   const details = withDescribingTrace(options, ran.details, ...focuses);

@@ -4,14 +4,7 @@
  */
 
 import { toolVersion } from '../../base/installation/version.ts';
-import {
-  decisionsOf,
-  nodeNamerOf,
-  nodeNamesOf,
-  type RunDetails,
-  type RunOptions,
-  runUnjudged,
-} from '../../run/index.ts';
+import { decisionsOf, nodeNamerOf, nodeNamesOf, type RunDetails, type RunOptions, runCase } from '../../run/index.ts';
 import { printCase } from '../../scenario/case-data.ts';
 import { InputError } from '../../scenario/errors.ts';
 import type { Case } from '../../scenario/index.ts';
@@ -39,7 +32,7 @@ export function baseRunOf(system: PreparedScenario, given: Case, limits = drawin
   };
   requireAtMost('nodes', nodeNamesOf({ system, case: given }).length);
   const onProgress: RunOptions['onProgress'] = ({ events }) => requireAtMost('events', events);
-  const details = runUnjudged({ system, case: given, onProgress }, { recordDecisions: true });
+  const details = runCase({ system, case: given, onProgress, recordDecisions: true }, 'unjudged').details;
   const source = withDownloadPaths(sourceOf(system, toolVersion), savedFolder);
   const printedCase = printCase(listedCaseOf(given, details));
   return { saved: { ...source, digest: details.digest }, printedCase, scenario: { ...scenario, mutant } };

@@ -9,13 +9,8 @@ import { assertValidCase } from '../../scenario/case.ts';
 import { longestFaultUs } from '../../scenario/faults/action.ts';
 import { type FaultRule, formatDuration, type Scenario, withCase } from '../../scenario/index.ts';
 import { overridesOf } from '../../scenario/steps.ts';
-import type { InstanceOptions, SystemUnderTest } from '../../simulator/index.ts';
-import {
-  Decisions,
-  type IdTranslation,
-  type RecordingMode,
-  type TimedOperation,
-} from '../../simulator/random/index.ts';
+import type { SystemUnderTest } from '../../simulator/index.ts';
+import { Decisions, type IdTranslation, type TimedOperation } from '../../simulator/random/index.ts';
 import type { RunOptions } from '../options.ts';
 import { type FurtherBroadcasts, furtherBroadcastsOf, planWorkload } from '../workload/index.ts';
 import { MessageNumbers } from '../workload/message-numbers.ts';
@@ -57,24 +52,14 @@ export interface RunSetup {
   readonly chaosEndUs: number;
 }
 
-type SetupOptions = Pick<RunOptions, 'system' | 'case'> & Omit<InstanceOptions, 'mutant'>;
-
-interface DecisionOptions {
-  readonly nowUs: () => number;
-  readonly recordDecisions?: RecordingMode;
-  readonly translateAt?: ((id: string, series: string, nowUs: number) => string) | undefined;
-}
-
 export function scenarioOfRun({ system: { scenario, code }, case: given }: Pick<RunOptions, 'system' | 'case'>) {
   return withCase(scenario, given, Object.keys(code.tiers ?? {}));
 }
 
 /** @throws SetupError when the system and the case do not fit each other. */
-export function setUpRun(
-  options: SetupOptions,
-  { nowUs, recordDecisions: record = false, translateAt }: DecisionOptions,
-): RunSetup {
-  const { case: given, isolateProcesses, recordsSources } = options;
+export function setUpRun(options: RunOptions, nowUs: () => number): RunSetup {
+  const { case: given, isolateProcesses, describes: recordsSources } = options;
+  const { recordDecisions: record = false, translateAt } = options;
   assertValidCase(given);
   const scenario = scenarioOfRun(options);
   const system = options.system.code.instantiate({ mutant: options.system.mutant, isolateProcesses, recordsSources });

@@ -21,7 +21,7 @@ import type { Entry } from '../entries.ts';
 import { type ExplorationOptions, type ExploredScenario, explore } from '../explore.ts';
 import { type Failure, failureOfRun } from '../failures/failure.ts';
 import type { RunRequest } from '../job.ts';
-import { executeCase } from '../load/execute.ts';
+import { explainableRun } from '../load/explainable-run.ts';
 import { caseOfSeed } from '../load/generated.ts';
 import type { PreparedScenario } from '../load/prepare.ts';
 import { machinesOf } from '../plan/model.ts';
@@ -205,7 +205,7 @@ class Trial {
     const drawn = caseOfSeed(prepared, run.seed);
     const { guarantees } = scenarioUnder(this.#model, this.#candidate, prepared.sets, [claim]).prepared.scenario;
     for (const given of [{ ...drawn, guarantees }, drawn]) {
-      const ran = executeCase(prepared, given);
+      const ran = explainableRun({ system: prepared, case: given });
       const finding = findingAgainst(claim, ran.result);
       if (finding !== undefined) return failureOfRun(prepared, given, toolVersion, ran, finding);
     }

@@ -2,7 +2,7 @@
 
 import { covers, occursIn } from '../../judge/index.ts';
 import { knownWaiver, type ScopedFinding } from '../../judge/known.ts';
-import { findRecorded, runWithDetails } from '../../run/index.ts';
+import { findRecorded, runCase } from '../../run/index.ts';
 import type { PreparedScenario } from '../load/prepare.ts';
 import { asFound, type Failure } from './failure.ts';
 import { replayOptionsOf } from './replay.ts';
@@ -24,7 +24,7 @@ export function currentFindingsOf(
   onProgress?: () => void,
 ): readonly ScopedFinding[] {
   return runsOf(failure).flatMap((run) => {
-    const { result } = runWithDetails(replayOptionsOf(run, prepared, onProgress), {});
+    const { result } = runCase(replayOptionsOf(run, prepared, onProgress));
     const recurring = result.findings.filter((finding) => occursIn({ findings: [finding] }, run.finding));
     const current = findRecorded(recurring, run.finding);
     return current === undefined ? [] : { ...run.finding, hits: current.hits, served: current.served };

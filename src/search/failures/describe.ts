@@ -6,7 +6,7 @@
 import { itemAt } from '../../base/lists.ts';
 import { explainFinding } from '../../explain/index.ts';
 import { asUnrepeatable } from '../../explain/missing.ts';
-import { describingRun, type Focus, type RunDetails, type RunOptions, runUnjudged, traceOf } from '../../run/index.ts';
+import { describingRun, type Focus, type RunDetails, type RunOptions, runCase, traceOf } from '../../run/index.ts';
 import type { NonDeterminism } from '../../run/non-determinism.ts';
 import type { PreparedScenario } from '../load/prepare.ts';
 import { nonDeterminismOf } from '../load/self-check.ts';
@@ -39,17 +39,16 @@ export function describeFailures(
   }
   // The run has ended at a real limit, as in a handler that never returns. Each repetition takes as long as that limit.
   const lacksEvidence = failures.some(({ report }) => report.evidence === undefined);
-  const details = lacksEvidence ? runUnjudged(options, { keepsTrace: true, focuses }) : undefined;
+  const details = lacksEvidence ? runCase({ ...options, keepsTrace: true, focuses }, 'unjudged').details : undefined;
   return { failures: explained(details), check: undefined };
 }
 
 function repeat(options: RunOptions, digest: string, focuses: readonly Focus[]) {
   const isSame = (details: RunDetails) => details.digest === digest;
-  const settings = { focuses };
-  const isolated = describingRun(options, isSame, { ...settings, isolateProcesses: true });
+  const isolated = describingRun({ ...options, focuses, isolateProcesses: true }, isSame);
   if (isolated.outcome === 'same') return { details: isolated.run.details, check: { divergence: undefined } };
   if (isolated.outcome === 'cut-off') return { details: undefined, check: undefined };
-  const details = describingRun(options, isSame, settings).run?.details;
+  const details = describingRun({ ...options, focuses }, isSame).run?.details;
   return { details, check: { divergence: nonDeterminismOf(options, details !== undefined) } };
 }
 

@@ -18,7 +18,7 @@ import {
   findingToShow,
   type RunDetails,
   type RunOptions,
-  runWithDetails,
+  runCase,
   type System,
 } from '../../run/index.ts';
 import { type Case, faultsOf, isRepeated } from '../../scenario/index.ts';
@@ -168,7 +168,7 @@ export function asFound(failure: Failure): Failure {
 
 /** Runs the case, and returns its failure. That is about a waived finding only if the run has no other. */
 export function failureOf(system: PreparedScenario, given: Case, toolVersion: string): Failure | undefined {
-  const ran = runWithDetails({ system, case: given }, { checkpoints: { every: 1 } });
+  const ran = runCase({ system, case: given, checkpoints: { every: 1 } });
   const finding = findingToShow(ran.result);
   return finding && failureOfRun(system, given, toolVersion, ran, finding);
 }

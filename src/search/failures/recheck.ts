@@ -7,7 +7,7 @@ import { FileError } from '../../base/files/file-error.ts';
 import { readText } from '../../base/files/read.ts';
 import { covers, findingsToReport, isInDoubt, type Judgement, judgementOf, judgeRun } from '../../judge/index.ts';
 import { isAllowedExit } from '../../run/allowed-exits.ts';
-import { type FailureReport, failureReportOf, findingsByKey, runWithDetails } from '../../run/index.ts';
+import { type FailureReport, failureReportOf, findingsByKey, runCase } from '../../run/index.ts';
 import { CannotRunError, errorAt, InputError } from '../../scenario/errors.ts';
 import type { ScenarioError } from '../../scenario/index.ts';
 import type { PreparedScenario } from '../load/prepare.ts';
@@ -98,7 +98,7 @@ function replaySavedRun(
   const { file, failure: saved, prepared } = opened;
   const { result } = withErrorsInFile(opened, () => {
     requireSavedDigest(file, saved, prepared);
-    return runWithDetails({ system: prepared, case: saved.case, onProgress }, {});
+    return runCase({ system: prepared, case: saved.case, onProgress });
   });
   const judged = { ...result, ...judgeRun(result, { kind: 'passed' }, isNamed ? [] : prepared.scenario.known) };
   if (judged.verdict === 'passed' && judged.findings.length > 0) return { state: 'accepted' };

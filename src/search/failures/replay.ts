@@ -21,7 +21,7 @@ import {
   type RunDetails,
   type RunOptions,
   type RunResult,
-  runWithDetails,
+  runCase,
   traceOf,
   withDescribingTrace,
   withRecordedExit,
@@ -40,7 +40,7 @@ import {
   recordedOptionsOf,
   withNeedsOf,
 } from './failure.ts';
-import { awaitsConnection, executeSkipping } from './skipped-faults.ts';
+import { awaitsConnection, runSkipping } from './skipped-faults.ts';
 import { asRecordedRun } from './variations.ts';
 
 /**
@@ -84,12 +84,12 @@ export function replayOptionsOf(
   const recorded = { ...recordedOptionsOf(failure, prepared), isFirstStart, onProgress };
   const maySkip = awaitsConnection(failure.case) && !isUnchanged(failure, prepared);
   const options = maySkip
-    ? { ...recorded, case: executeSkipping(prepared, failure.case, { isFirstStart, onProgress }).case }
+    ? { ...recorded, case: runSkipping({ system: prepared, case: failure.case, isFirstStart, onProgress }).case }
     : recorded;
   if (cutOffEvent === undefined) return options;
   const bounded = { ...options, cutOffEvent };
   if (isUnchanged(failure, prepared)) return bounded;
-  const { result } = withRecordedExit(runWithDetails(bounded, {}), finding);
+  const { result } = withRecordedExit(runCase(bounded), finding);
   return occursIn(result, finding) ? bounded : options;
 }
 
@@ -158,10 +158,10 @@ function runOfReplay(failure: Failure, prepared: PreparedScenario, options: RunO
     checkpoints: { every: 1, until: lastEventOf(failure) },
   };
   if (failure.digest !== undefined && tracer === undefined && isUnchanged(failure, prepared)) {
-    const described = describingRun(options, ({ digest }) => digest === failure.digest, recording).run;
+    const described = describingRun({ ...options, ...recording }, ({ digest }) => digest === failure.digest).run;
     if (described !== undefined && occursIn(described.result, failure.finding)) return described;
   }
-  return runWithDetails(options, { ...recording, tracer });
+  return runCase({ ...options, ...recording, tracer });
 }
 
 /** Describes what the recorded run had for showing its finding, and this run lacks. */

@@ -3,9 +3,10 @@
  * code skips such a fault, and names it.
  */
 
+import type { RunOptions } from '../../run/index.ts';
 import { kindOf } from '../../scenario/faults/index.ts';
 import { type Case, nameOfStep } from '../../scenario/index.ts';
-import { type ExecutedRun, type ExtraRunOptions, executeCase } from '../load/execute.ts';
+import { type ExplainableRun, explainableRun } from '../load/explainable-run.ts';
 import type { PreparedScenario } from '../load/prepare.ts';
 import { type PlacedFault, placedFaultsOf, withOptionalFault } from '../plan/transforms/at-each-step.ts';
 
@@ -15,11 +16,12 @@ import { type PlacedFault, placedFaultsOf, withOptionalFault } from '../plan/tra
  *
  * @throws SetupError
  */
-export function executeSkipping(system: PreparedScenario, given: Case, extra: ExtraRunOptions = {}): ExecutedRun {
-  const ran = executeCase(system, given, extra);
+export function runSkipping(options: RunOptions<PreparedScenario>): ExplainableRun {
+  const { case: given } = options;
+  const ran = explainableRun(options);
   const { stepsWithoutConnection } = ran.details;
   const skipped = awaitedFaultsOf(given).filter(({ step }) => stepsWithoutConnection.includes(nameOfStep(step)));
-  return skipped.length === 0 ? ran : executeSkipping(system, skipped.reduce(withOptionalFault, given), extra);
+  return skipped.length === 0 ? ran : runSkipping({ ...options, case: skipped.reduce(withOptionalFault, given) });
 }
 
 /** Whether a script of the case would wait for a connection that no longer exists. */

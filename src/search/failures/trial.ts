@@ -9,14 +9,14 @@ import { occursIn } from '../../judge/index.ts';
 import { SetupError } from '../../run/index.ts';
 import type { Case } from '../../scenario/index.ts';
 import { unlessAborted } from '../load/deadline.ts';
-import type { ExecutedRun } from '../load/execute.ts';
+import type { ExplainableRun } from '../load/explainable-run.ts';
 import { asFound, type Failure, type RunRecord } from './failure.ts';
 import { decidingFaultsOf, withMovedFault } from './harder-variations.ts';
 import { attackRuns, variationCount, variationOf } from './variations.ts';
 
 /** The runs of one side. */
 export interface Side {
-  run(given: Case, keepsTrace?: boolean): ExecutedRun;
+  run(given: Case, keepsTrace?: boolean): ExplainableRun;
   /** Says why a limit of wall time has ended a run, if one has. */
   whyCutOff(): string | undefined;
 }
@@ -35,7 +35,7 @@ const enoughFailedAttacks = 10;
 /** The second side gets the number of `attacks` that the first side has made, so both try the same variations. */
 export function countFailures(failure: Failure, side: Side, attacks?: number): FailureCount | NoCount {
   const found = asFound(failure);
-  const hasFinding = ({ result }: ExecutedRun) => occursIn(result, found.finding);
+  const hasFinding = ({ result }: ExplainableRun) => occursIn(result, found.finding);
   return measureOn(side, (run) => countOf(found, run, attacks), hasFinding);
 }
 
@@ -43,7 +43,7 @@ export function countFailures(failure: Failure, side: Side, attacks?: number): F
 export function measureOn<Result>(
   side: Side,
   measure: (run: Side['run']) => Result,
-  isEnough: (ran: ExecutedRun) => boolean = () => false,
+  isEnough: (ran: ExplainableRun) => boolean = () => false,
 ): Result | NoCount {
   const run: Side['run'] = (given, keepsTrace) => {
     const ran = side.run(given, keepsTrace);
@@ -64,7 +64,7 @@ export function measureOn<Result>(
 class RunCutOff extends Error {}
 
 function countOf(found: Failure, run: Side['run'], attacks: number | undefined): FailureCount {
-  const fails = ({ result }: ExecutedRun) => occursIn(result, found.finding);
+  const fails = ({ result }: ExplainableRun) => occursIn(result, found.finding);
   const results = Array.from(variationsOf(found, run), (cases) => someFails(cases, (given) => fails(run(given))));
   const ofAttacks: boolean[] = [];
   for (const ran of attacksOf(found, run, attacks)) {
@@ -96,7 +96,7 @@ function someFails(cases: Iterable<Pick<RunRecord, 'case'>>, fails: (given: Case
   return false;
 }
 
-function attacksOf({ attack }: Failure, run: Side['run'], runs: number | undefined): Iterable<ExecutedRun> {
+function attacksOf({ attack }: Failure, run: Side['run'], runs: number | undefined): Iterable<ExplainableRun> {
   if (attack === undefined) return [];
   return attackRuns(attack, run, runs === undefined ? undefined : { runs, events: Number.POSITIVE_INFINITY });
 }

@@ -20,17 +20,18 @@ import {
   type FailureReport,
   type FinishedRun,
   findingToShow,
+  type RunOptions,
   type RunResult,
   withRecordedExit,
 } from '../../run/index.ts';
 import { type Case, faultsOf, nameOfStep, operationsOf } from '../../scenario/index.ts';
 import { ruleName } from '../../simulator/random/index.ts';
-import type { ExecutedRun, ExtraRunOptions } from '../load/execute.ts';
+import type { ExplainableRun } from '../load/explainable-run.ts';
 import type { PreparedScenario } from '../load/prepare.ts';
 import type { Rung } from '../plan/index.ts';
 import { asFound, type ExplainedFailure, type Failure, failureOfRun, type RunRecord } from './failure.ts';
 import { harderCasesOf, withHigherCounts } from './harder-variations.ts';
-import { executeSkipping, skipWarningOf } from './skipped-faults.ts';
+import { runSkipping, skipWarningOf } from './skipped-faults.ts';
 
 export const variationCount = 8;
 
@@ -72,7 +73,7 @@ function hasMessages(given: Case): boolean {
 
 function isMessageUntested(
   { kind, messageId }: Finding,
-  { result, details }: Pick<ExecutedRun, 'result' | 'details'>,
+  { result, details }: Pick<ExplainableRun, 'result' | 'details'>,
 ): boolean {
   if (messageId === undefined) return false;
   const isUnread = kind === 'lost' && result.finalReads?.isHistoryUnchecked === true;
@@ -100,10 +101,10 @@ export function runVariation(
   failure: Failure,
   system: PreparedScenario,
   nth: number,
-  extra: ExtraRunOptions = {},
-): ExecutedRun {
+  hooks: Pick<RunOptions, 'tracer' | 'onProgress'> = {},
+): ExplainableRun {
   const found = asFound(failure);
-  const ran = executeSkipping(system, variationOf(found.case, nth), extra);
+  const ran = runSkipping({ ...hooks, system, case: variationOf(found.case, nth) });
   return { ...ran, result: asRecordedRun(ran, failure, system, found) };
 }
 
@@ -119,9 +120,9 @@ const scaledAttackBudget = { runs: 50, events: 1_000_000 };
  */
 export function* attackRuns(
   attack: Case,
-  run: (given: Case) => ExecutedRun,
+  run: (given: Case) => ExplainableRun,
   budget = attackBudget,
-): Iterable<ExecutedRun> {
+): Iterable<ExplainableRun> {
   let events = 0;
   for (let nth = 1; nth <= budget.runs && events < budget.events; nth++) {
     const ran = run(variationOf(attack, variationCount + nth));
@@ -169,16 +170,16 @@ export function boundsOf(tried: readonly TriedVariation[]): PassedBounds {
   return { variations: passed.length, messages, factor, rung: passed.findLast(({ rung }) => rung)?.rung };
 }
 
-type NamedRun = readonly [ExecutedRun, change?: string, rung?: Rung | undefined];
+type NamedRun = readonly [ExplainableRun, change?: string, rung?: Rung | undefined];
 
 function* allRuns(failure: Failure, system: PreparedScenario): Iterable<NamedRun> {
   const found = asFound(failure);
-  const run = (given: Case, varied: RunRecord): ExecutedRun => {
-    const ran = executeSkipping(system, given);
+  const run = (given: Case, varied: RunRecord): ExplainableRun => {
+    const ran = runSkipping({ system, case: given });
     return { ...ran, result: asRecordedRun(ran, failure, system, varied) };
   };
   for (let nth = 1; nth <= variationCount; nth++) yield [runVariation(failure, system, nth)];
-  const trace = (given: Case) => executeSkipping(system, given, { keepsTrace: true }).details;
+  const trace = (given: Case) => runSkipping({ system, case: given, keepsTrace: true }).details;
   for (const harder of harderCasesOf(found, failure.case, system, trace))
     yield [run(harder.case, found), harder.change, harder.rung];
 
@@ -202,13 +203,13 @@ function* allRuns(failure: Failure, system: PreparedScenario): Iterable<NamedRun
   }
 }
 
-function explain(ran: ExecutedRun, recorded: Failure, system: PreparedScenario): ExplainedFailure {
+function explain(ran: ExplainableRun, recorded: Failure, system: PreparedScenario): ExplainedFailure {
   const report = reportOfRerun(ran, recorded);
   return { failure: failureOfRun(system, ran.case, recorded.toolVersion, ran, report.finding), report };
 }
 
 /** Describes a run that `asRecordedRun` has judged as failed: by the recorded finding, or else by another one. */
-function reportOfRerun(ran: ExecutedRun, recorded: Failure): FailureReport {
+function reportOfRerun(ran: ExplainableRun, recorded: Failure): FailureReport {
   const { result } = ran;
   const finding = findingToShow({ findings: result.findings.filter(isUnwaived) }, recorded.finding);
   return { ...ran.explain(defined(finding, 'the finding of a failed run')), ...judgementOf(result) };

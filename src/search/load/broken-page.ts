@@ -3,7 +3,7 @@
  * to time out, and a fault may be injected in that time. So the run is repeated without faults, to see whether the step
  * still fails.
  */
-import { type RunDetails, type RunOptions, run, runWithDetails, SetupError } from '../../run/index.ts';
+import { type RunDetails, type RunOptions, runCase, SetupError } from '../../run/index.ts';
 import { screensAt } from '../../run/screens.ts';
 import { defaultEnvironment } from '../../scenario/environment.ts';
 import { completeAction } from '../../scenario/faults/action.ts';
@@ -17,7 +17,7 @@ import type { SystemUnderTest } from '../../simulator/index.ts';
  */
 export function rejectBrokenSteps(options: RunOptions, { pages, scenario, hasBrokenClient }: RunDetails): void {
   if (pages.length === 0 || scenario.faults.length === 0 || !hasBrokenClient) return;
-  run({ ...options, case: { ...options.case, faults: [], seed: scenario.seed, pins: [] } });
+  runCase({ ...options, rejectsMisuse: true, case: { ...options.case, faults: [], seed: scenario.seed, pins: [] } });
 }
 
 /** For each system, the browser programs whose `open` step is known to work after a reload. */
@@ -34,7 +34,7 @@ export function rejectBrokenOpen({ system, case: given }: RunOptions, { pages }:
   const page = pages.find(({ failureOfOpen, program }) => failureOfOpen && !proven.has(program));
   if (page === undefined) return;
   const options = { system, case: withOnlyReload(given, page.name, system.scenario.seed) };
-  const { result, details } = runWithDetails(options, {});
+  const { result, details } = runCase(options);
   const failure = details.pages.find(({ name }) => name === page.name)?.failureOfOpen;
   if (failure === undefined || result.stuck === null) {
     provenPrograms.set(system.code, new Set([...proven, page.program]));

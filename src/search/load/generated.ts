@@ -1,8 +1,8 @@
 /** Connects `chaos` to a loaded system: profiles the system, builds the test plan, and draws the case of a seed. */
 
 import { doubtsOf } from '../../judge/index.ts';
-import { type RunDetails, type RunOptions, runUnjudged, type System } from '../../run/index.ts';
-import { type FinishedRun, runWithDetails } from '../../run/run.ts';
+import { type RunDetails, type RunOptions, runCase, type System } from '../../run/index.ts';
+import type { FinishedRun } from '../../run/run.ts';
 import { errorAt, InputError, type ScenarioError } from '../../scenario/errors.ts';
 import { type Case, caseOf, type ParsedScenario, type Scenario } from '../../scenario/index.ts';
 import { didYouMean } from '../../scenario/values/wording.ts';
@@ -85,7 +85,7 @@ function profilingOf(prepared: Source, { onProgress, onMilestone }: ProfilingHoo
     onProgress: whileProfiling(onProgress),
   });
   const judgedRun = (options: RunOptions): FinishedRun => {
-    const run = runWithDetails(options, { keepsTrace: true });
+    const run = runCase({ ...options, keepsTrace: true });
     const planned = options.case.tests.map(({ name }) => name);
     if (run.result.findings.length + doubtsOf(run.result).length > 0)
       flawedRuns.push({ seed, planned, case: options.case });
@@ -128,7 +128,7 @@ export function completeProfile(first: RunDetails, options: RunOptions, execute 
 }
 
 function tracedRun(options: RunOptions): RunDetails {
-  return runUnjudged(options, { keepsTrace: true });
+  return runCase({ ...options, keepsTrace: true }, 'unjudged').details;
 }
 
 /** @throws SetupError if the scenario does not fit its system. */

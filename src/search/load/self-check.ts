@@ -5,7 +5,7 @@
  */
 import type { Violation } from '../../contract/index.ts';
 import { findFirstDifference } from '../../explain/divergence.ts';
-import { observe } from '../../run/index.ts';
+import { outcomeOfRepetition } from '../../run/index.ts';
 import type { NonDeterminism, SelfCheck } from '../../run/non-determinism.ts';
 import type { RunOptions } from '../../run/options.ts';
 import type { RunResult } from '../../run/result.ts';
@@ -19,10 +19,10 @@ export function checkDeterminism(
 ): SelfCheck | undefined {
   if (limit?.key === 'cut-off' || limit?.key === 'memory') return undefined;
   if (findings.some(exceedsLimit) || (limit !== null && endedEarly)) return undefined;
-  const { outcome } = observe(options, digest, { isolateProcesses: true });
+  const outcome = outcomeOfRepetition({ ...options, isolateProcesses: true }, digest);
   if (outcome === 'cut-off') return undefined;
   if (outcome === 'same') return { seed, divergence: undefined };
-  const isShared = observe(options, digest, { isolateProcesses: false }).outcome === 'same';
+  const isShared = outcomeOfRepetition({ ...options, isolateProcesses: false }, digest) === 'same';
   return { seed, divergence: nonDeterminismOf(options, isShared) };
 }
 

@@ -5,19 +5,26 @@
 
 import { explainFinding } from '../../explain/index.ts';
 import type { Finding } from '../../judge/index.ts';
-import { failureReportOf, isShortRun, type Progress, type RunResult, type SelfCheck } from '../../run/index.ts';
+import {
+  failureReportOf,
+  isShortRun,
+  type Progress,
+  type RunOptions,
+  type RunResult,
+  type SelfCheck,
+} from '../../run/index.ts';
 import { firstRunReporter } from '../../run/milestones.ts';
 import type { Case, ScenarioError } from '../../scenario/index.ts';
 import { type Entry, type EntryHead, entryOf, findingsToCount, findingsToRecord } from '../entries.ts';
 import { type Description, describeFailures } from '../failures/describe.ts';
 import { type ExplainedFailure, failureOfRun, needsStartedSystem } from '../failures/failure.ts';
 import type { Regression } from '../failures/regressions.ts';
-import { executeSkipping } from '../failures/skipped-faults.ts';
+import { runSkipping } from '../failures/skipped-faults.ts';
 import { asRecordedRun, runVariation } from '../failures/variations.ts';
 import { type PlannedRun, type RunRequest, runIdOf } from '../job.ts';
 import { costUsOf } from '../load/cost.ts';
 import { unlessAborted } from '../load/deadline.ts';
-import { type ExecutedRun, type ExtraRunOptions, executeCase } from '../load/execute.ts';
+import { type ExplainableRun, explainableRun } from '../load/explainable-run.ts';
 import { caseOfSeed, hasProfile, type ProfilingHooks } from '../load/generated.ts';
 import type { PreparedScenario } from '../load/prepare.ts';
 import type { CheckedResult } from '../load/self-check.ts';
@@ -83,7 +90,7 @@ export type SeedReply =
 /** A loaded scenario or regression. */
 export type LoadedSuite = Regression | { readonly prepared: PreparedScenario };
 
-interface TaskHooks extends Pick<ExtraRunOptions, 'tracer'> {
+interface TaskHooks extends Pick<RunOptions, 'tracer'> {
   onProgress(progress: Progress): void;
   onMilestoneText?(text: string): void;
   /** Reports a run with new entries, before further runs measure the profile. An interrupt may abandon those. */
@@ -136,19 +143,28 @@ function run(task: RunTask, suite: LoadedSuite, hooks: TaskHooks, limit: TimeLim
   return { ...reply, profile: ran.profile() };
 }
 
-function runSeed(task: RunTask, prepared: PreparedScenario, hooks: TaskHooks): ExecutedRun {
+function runSeed(task: RunTask, prepared: PreparedScenario, hooks: TaskHooks): ExplainableRun {
   const onMilestone =
     task.reportsMilestones && hooks.onMilestoneText ? firstRunReporter(hooks.onMilestoneText) : undefined;
   const given = caseOfRun(prepared, task, hooks);
   const isFirstStart = task.isFirstStart && !hasProfile(prepared);
   const records = { keepsTrace: task.measuresProfile, describes: isShortRun(task) };
-  return executeCase(prepared, given, { ...hooks, ...records, isFirstStart, onMilestone });
+  return explainableRun({ system: prepared, case: given, ...hooks, ...records, isFirstStart, onMilestone });
 }
 
 /** Makes one run of a regression test: the recorded run if `nth` is 0, or else its nth variation. */
-function runRegression({ failureFile: { failure }, prepared }: Regression, nth: number, hooks: TaskHooks): ExecutedRun {
+function runRegression(
+  { failureFile: { failure }, prepared }: Regression,
+  nth: number,
+  hooks: TaskHooks,
+): ExplainableRun {
   if (nth > 0) return { ...runVariation(failure, prepared, nth, hooks), allowedExits: [] };
-  const ran = executeSkipping(prepared, failure.case, { ...hooks, isFirstStart: needsStartedSystem(failure) });
+  const ran = runSkipping({
+    ...hooks,
+    system: prepared,
+    case: failure.case,
+    isFirstStart: needsStartedSystem(failure),
+  });
   return { ...ran, result: asRecordedRun(ran, failure, prepared), allowedExits: [] };
 }
 

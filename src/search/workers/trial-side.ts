@@ -1,7 +1,7 @@
 /** The runs with which the change or the base tries a failure. */
 
 import type { Side } from '../failures/trial.ts';
-import { executeCase } from '../load/execute.ts';
+import { explainableRun } from '../load/explainable-run.ts';
 import type { PreparedScenario } from '../load/prepare.ts';
 import type { TimeLimit } from './time-limit.ts';
 
@@ -10,7 +10,7 @@ export function sideOf(system: PreparedScenario, limit: TimeLimit): Side {
   return {
     run(given, keepsTrace) {
       limit.onExtraRun();
-      return executeCase(system, given, { onProgress: limit.onProgress, keepsTrace });
+      return explainableRun({ system, case: given, onProgress: limit.onProgress, keepsTrace });
     },
     whyCutOff: () => limit.reached?.why,
   };

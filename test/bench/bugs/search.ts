@@ -9,7 +9,7 @@ import type { Entry } from '../../../src/search/entries.ts';
 import { defaultOptions, explore } from '../../../src/search/explore.ts';
 import type { RunRequest } from '../../../src/search/job.ts';
 import { Deadline } from '../../../src/search/load/deadline.ts';
-import { executeCase } from '../../../src/search/load/execute.ts';
+import { explainableRun } from '../../../src/search/load/explainable-run.ts';
 import { caseOfRun } from '../../../src/search/workers/seed-tasks.ts';
 import { type Bug, canCause, folderOf } from './catalogue.ts';
 import { symptomOf } from './checks.ts';
@@ -85,7 +85,7 @@ function findingsOf(bug: Bug, run: RunResult, given: Case, entries: readonly Ent
   const findings = findingsWithEntry(run.findings).filter((finding) => canCause(bug, finding) && isListed(finding));
   const possible = findings.filter(({ causedBy }) => causedBy === undefined);
   if (fixed === undefined || possible.length === 0) return possible;
-  const remaining = symptomsOf(executeCase(prepareBug(bug, fixed), given).result);
+  const remaining = symptomsOf(explainableRun({ system: prepareBug(bug, fixed), case: given }).result);
   return possible.filter(({ check }) => !remaining.includes(symptomOf(check)));
 }
 

@@ -2,7 +2,7 @@
 import { fileURLToPath } from 'node:url';
 import { expect, it } from 'vitest';
 import { prepareScenario } from '../../../src/api/inputs.ts';
-import { executeCase } from '../../../src/search/load/execute.ts';
+import { explainableRun } from '../../../src/search/load/explainable-run.ts';
 import { planOf } from '../../../src/search/load/generated.ts';
 
 const file = fileURLToPath(new URL('outbox/tutti.yaml', import.meta.url));
@@ -14,7 +14,7 @@ const tests = planned.tests.map(({ name, phases }) => ({
 
 function run(...settings: string[]) {
   const system = prepareScenario(file, { set: settings.map((setting) => `programs.${setting}`) });
-  return executeCase(system, { ...planned, tests }).result;
+  return explainableRun({ system, case: { ...planned, tests } }).result;
 }
 
 it.each([

@@ -2,7 +2,7 @@
 import { fileURLToPath } from 'node:url';
 import { prepareScenario } from '../../../src/api/inputs.ts';
 import type { RunResult } from '../../../src/run/index.ts';
-import { executeCase } from '../../../src/search/load/execute.ts';
+import { explainableRun } from '../../../src/search/load/explainable-run.ts';
 import { chaosOf, planOf, profileOf, testsMeant } from '../../../src/search/load/generated.ts';
 
 const fileOf = (name: string) => fileURLToPath(new URL(name, import.meta.url));
@@ -88,6 +88,6 @@ export class ReferenceSystem {
 
   run(tests: readonly string[], options: RunOptions = {}): RunResult {
     const { system, case: given } = this.optionsOf(tests, options);
-    return executeCase(system, given).result;
+    return explainableRun({ system, case: given }).result;
   }
 }

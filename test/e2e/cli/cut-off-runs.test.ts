@@ -12,7 +12,7 @@ import { failureOfRun } from '../../../src/search/failures/failure.ts';
 import { replay } from '../../../src/search/failures/replay.ts';
 import { shrink } from '../../../src/search/failures/shrink/index.ts';
 import { Deadline, unlessAborted } from '../../../src/search/load/deadline.ts';
-import { executeCase } from '../../../src/search/load/execute.ts';
+import { explainableRun } from '../../../src/search/load/explainable-run.ts';
 import { caseOfSeed } from '../../../src/search/load/generated.ts';
 import type { PreparedScenario } from '../../../src/search/load/prepare.ts';
 import { checkDeterminism } from '../../../src/search/load/self-check.ts';
@@ -53,7 +53,7 @@ function preparedIn(folder: string): PreparedScenario {
 const repeatsAt = (count: number) => `if (count === ${count}) host.deliver(message)`;
 
 function cutOffRun(prepared: PreparedScenario, onProgress: (progress: Progress) => void, tracer?: { record(): void }) {
-  const ran = executeCase(prepared, caseOf(prepared.scenario), { onProgress, tracer });
+  const ran = explainableRun({ system: prepared, case: caseOf(prepared.scenario), onProgress, tracer });
   const failure = failureOfRun(prepared, ran.case, 'tutti 0', ran, itemAt(ran.result.findings, 0));
   return { ...ran, prepared, failure };
 }

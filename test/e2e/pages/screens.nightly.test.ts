@@ -3,7 +3,7 @@ import { join } from 'node:path';
 import { expect, it } from 'vitest';
 import { prepareScenario } from '../../../src/api/inputs.ts';
 import { defined } from '../../../src/base/assert.ts';
-import { type RunOptions, runWithDetails } from '../../../src/run/index.ts';
+import { type RunOptions, runCase } from '../../../src/run/index.ts';
 import { screensAt } from '../../../src/run/screens.ts';
 import { isObservation, type Simulator, type TraceEntry } from '../../../src/simulator/index.ts';
 import { describeLinux } from '../../fidelity/linux/compare.ts';
@@ -29,7 +29,8 @@ function runBeyondAnswerOfServer(options: RunOptions) {
     if (isObservation(entry, 'printed')) printed.push(entry.detail[0]);
     if (what === 'socket' && name === 'write' && node === 1 && atUs > 3_000_000) simulator.schedule(atUs, keepDigest);
   };
-  runWithDetails(options, {
+  runCase({
+    ...options,
     tracer: { record },
     onStart(execution) {
       simulator = execution.simulator;

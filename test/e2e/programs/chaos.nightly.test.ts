@@ -5,7 +5,7 @@ import { prepareScenario } from '../../../src/api/inputs.ts';
 import { execute } from '../../../src/run/execution.ts';
 import { classOfFault } from '../../../src/scenario/fault-catalogue.ts';
 import { type Case, faultsOf, operationsOf } from '../../../src/scenario/index.ts';
-import { executeCase } from '../../../src/search/load/execute.ts';
+import { explainableRun } from '../../../src/search/load/explainable-run.ts';
 import { caseOfSeed, planOf, profileOf, testsMeant } from '../../../src/search/load/generated.ts';
 import { chaosChat, chatProgram } from '../../support/fixture-chat.ts';
 import { statedOptions } from '../../support/run-options.ts';
@@ -21,7 +21,9 @@ function measured(traits: string, keys: object = {}) {
     names: plan.groups.flat(),
     cases: () => plan.groups.slice(0, 30).map((group) => plan.caseOf(group, '1')),
     resultsOf: (kind: string) =>
-      testsMeant([kind], plan).map((name) => executeCase(prepared, plan.caseOf([name], '1')).result),
+      testsMeant([kind], plan).map(
+        (name) => explainableRun({ system: prepared, case: plan.caseOf([name], '1') }).result,
+      ),
   };
 }
 
@@ -108,7 +110,7 @@ it('only a stated sender probes a room in which nobody has sent', () => {
   const keys = { chaos: undefined, topology: { rooms: 2 }, workload: { broadcasts: 0, senders: ['c2'] } };
   const operations = [{ at: '0s', client: 'c2', broadcast: 'general' }];
   const prepared = prepareScenario(join(chaosChat('plain', { ...keys, operations }), 'chat.yaml'), {});
-  const { messages } = execute(statedOptions(prepared), {}).checker.messages;
+  const { messages } = execute(statedOptions(prepared)).checker.messages;
   expect([...messages.values()].find(({ room }) => room.name === 'random')?.id).toMatch(/^c2-/);
 });
 

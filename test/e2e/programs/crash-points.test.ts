@@ -1,6 +1,6 @@
 /** A crash inside a step of a program, in both guests. One system call is one effect. */
 import { describe, expect, it } from 'vitest';
-import { runWithDetails, traceOf } from '../../../src/run/index.ts';
+import { runCase, traceOf } from '../../../src/run/index.ts';
 import { describeLinux } from '../../fidelity/linux/compare.ts';
 import { recordedCase } from '../../support/run-options.ts';
 import { runAlone } from '../../support/single-program.ts';
@@ -51,7 +51,7 @@ function testGuest(main: object, ifPreempted: readonly string[] = []): void {
   it('comes before a disk call, also in a replay', () => {
     const { lines, result, runOptions } = runWith({ after: { 'crash-point': 'main' }, nth: 4, 'power-loss': 'it' });
     expect(lines).toEqual(['between', 'got ab', 'got c', 'got d']);
-    const replayed = runWithDetails({ ...runOptions, case: recordedCase(runOptions) }, { keepsTrace: true });
+    const replayed = runCase({ ...runOptions, case: recordedCase(runOptions), keepsTrace: true });
     const powerLoss = traceOf(replayed.details).entries.find(({ what }) => what === 'power-loss');
     expect(powerLoss).toMatchObject({ interruption: { before: 'disk call' } });
     expect(replayed.result.digest).toBe(result.digest);

@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
 import { prepareScenario } from '../../../src/api/inputs.ts';
 import { caseOf } from '../../../src/scenario/index.ts';
-import { runCase } from '../../../src/search/load/execute.ts';
+import { explainableRun, withEvidence } from '../../../src/search/load/explainable-run.ts';
 import type { TraceEntry } from '../../../src/simulator/index.ts';
 import { reasonOf } from '../../support/results.ts';
 import { recordedCase } from '../../support/run-options.ts';
@@ -64,7 +64,10 @@ function run(keys: object) {
     if (text !== undefined) lines.push(`${Math.floor(entry.atUs / 1e6)}s ${entry.node} ${text}`);
   };
   const prepared = prepare(keys);
-  return { ...runCase(prepared, caseOf(prepared.scenario, '1'), { tracer: { record } }), lines };
+  return {
+    ...withEvidence(explainableRun({ system: prepared, case: caseOf(prepared.scenario, '1'), tracer: { record } })),
+    lines,
+  };
 }
 
 const late = { run: 'late.cjs' };
@@ -96,7 +99,7 @@ describe('after', () => {
   it('gives the same run from its recorded case', () => {
     const prepared = prepare(chain);
     const recorded = recordedCase({ system: prepared, case: caseOf(prepared.scenario, '1') });
-    expect(runCase(prepared, recorded).digest).toBe(run(chain).digest);
+    expect(withEvidence(explainableRun({ system: prepared, case: recorded })).digest).toBe(run(chain).digest);
   });
 
   it.each([

@@ -2,7 +2,7 @@
 
 import { describe, expect, it } from 'vitest';
 import { explainFinding } from '../../../src/explain/index.ts';
-import { runWithDetails, traceOf } from '../../../src/run/index.ts';
+import { runCase, traceOf } from '../../../src/run/index.ts';
 import { isTcpPacket } from '../../../src/simulator/network/tcp-packet.ts';
 import { factsOf } from '../../support/block.ts';
 import { withCode } from '../../support/run-options.ts';
@@ -16,7 +16,7 @@ function failure(files: Record<string, string>, keys: object, seed = 1) {
   };
   const scenario = { programs, topology: { rooms: ['general'] }, heal: { within: '2s' }, ...keys };
   const { runOptions } = runAlone(temporaryFolder(files), '', { scenario, seed });
-  const { result, details } = runWithDetails(runOptions, { keepsTrace: true });
+  const { result, details } = runCase({ ...runOptions, keepsTrace: true });
   const trace = traceOf(details);
   const { evidence } = explainFinding(trace, result, result.findings[0]!);
   return { text: factsOf(evidence), trace, result, runOptions };
@@ -59,7 +59,7 @@ describe('a client that writes its messages in the wrong order', () => {
     const { result, runOptions } = failure(files, keys);
     const { code } = runOptions.system;
     const untraced = { ...code, cost: { ...code.cost, keepsTrace: false } };
-    expect(runWithDetails(withCode(runOptions, untraced), {}).result.digest).toBe(result.digest);
+    expect(runCase(withCode(runOptions, untraced)).result.digest).toBe(result.digest);
   });
 });
 

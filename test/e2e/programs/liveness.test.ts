@@ -23,7 +23,7 @@ function factsOf(server: object, keys: object = {}) {
   };
   const file = resolve(temporaryFolder({ 'feed.yaml': JSON.stringify(scenario) }), 'feed.yaml');
   const system = prepareScenario(file, {});
-  const { checker, phases } = execute({ system, case: caseOf(system.scenario, '1') }, {});
+  const { checker, phases } = execute({ system, case: caseOf(system.scenario, '1') });
   const { violations, counts } = checker.findings(phases.isFinished);
   return {
     ...counts,

@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { expect, it } from 'vitest';
 import { prepareScenario } from '../../../src/api/inputs.ts';
 import { caseOf } from '../../../src/scenario/index.ts';
-import { runCase } from '../../../src/search/load/execute.ts';
+import { explainableRun, withEvidence } from '../../../src/search/load/explainable-run.ts';
 import { temporaryFolder } from '../../support/temporary-folder.ts';
 
 const sources = {
@@ -43,7 +43,7 @@ function runWith(envOfA: object, envOfB: object, ...faults: readonly object[]) {
     faults: [{ at: '1s', 'power-loss': 'a', restart: 'never' }, ...faults],
   });
   const prepared = prepareScenario(join(temporaryFolder({ ...sources, 'tutti.yaml': scenario }), 'tutti.yaml'), {});
-  return runCase(prepared, caseOf(prepared.scenario, '1'));
+  return withEvidence(explainableRun({ system: prepared, case: caseOf(prepared.scenario, '1') }));
 }
 
 it('nothing waits for a lost server to be ready', () => {

@@ -6,7 +6,7 @@ import { expect, it } from 'vitest';
 import { prepareScenario } from '../../../src/api/inputs.ts';
 import type { Milestone } from '../../../src/run/milestones.ts';
 import { caseOf } from '../../../src/scenario/index.ts';
-import { runCase } from '../../../src/search/load/execute.ts';
+import { explainableRun, withEvidence } from '../../../src/search/load/explainable-run.ts';
 import { startTutti, tutti } from '../../support/command.ts';
 import { chaosChat } from '../../support/fixture-chat.ts';
 import { tuttiIn } from '../../support/scenario-folder.ts';
@@ -19,14 +19,20 @@ function chatWith(traits: string) {
 
 function watch(prepared: ReturnType<typeof chatWith>) {
   const milestones: Milestone[] = [];
-  const result = runCase(prepared, caseOf(prepared.scenario, '1'), { onMilestone: (each) => milestones.push(each) });
+  const result = withEvidence(
+    explainableRun({
+      system: prepared,
+      case: caseOf(prepared.scenario, '1'),
+      onMilestone: (each) => milestones.push(each),
+    }),
+  );
   return { result, kinds: milestones.map(({ kind }) => kind) };
 }
 
 it('a run reports its milestones, and stays the same run', () => {
   const prepared = chatWith('double no-dedupe');
   const { result, kinds } = watch(prepared);
-  const { digest, findings } = runCase(prepared, caseOf(prepared.scenario, '1'));
+  const { digest, findings } = withEvidence(explainableRun({ system: prepared, case: caseOf(prepared.scenario, '1') }));
   expect(kinds).toEqual(['boot', 'login', 'delivery']);
   expect(result).toMatchObject({ digest, findings });
 });

@@ -1,7 +1,7 @@
 import { resolve } from 'node:path';
 import { expect, it } from 'vitest';
 import { prepareScenario } from '../../../src/api/inputs.ts';
-import { executeCase } from '../../../src/search/load/execute.ts';
+import { explainableRun } from '../../../src/search/load/explainable-run.ts';
 import { planOf } from '../../../src/search/load/generated.ts';
 import { chatProgram } from '../../support/fixture-chat.ts';
 
@@ -26,6 +26,7 @@ it.each([
   expect(smoke).toEqual(
     expect.arrayContaining(['is-split-off/peer1', 'link-is-cut/peer1/peer2', 'link-stalls/peer1/peer2']),
   );
-  const verdictOf = (name: string) => executeCase(prepared, plan.caseOf([name], '1')).result.verdict;
+  const verdictOf = (name: string) =>
+    explainableRun({ system: prepared, case: plan.caseOf([name], '1') }).result.verdict;
   expect([verdictOf('link-stalls/peer1/peer2'), verdictOf('link-is-cut/peer1/peer2')]).toEqual(['passed', 'failed']);
 });

@@ -1,7 +1,7 @@
 /** The faults that hit one connection, and those that hit the first boot. */
 
 import { expect, it } from 'vitest';
-import { run } from '../../../src/run/run.ts';
+import { run } from '../../support/run.ts';
 import { recordedCase } from '../../support/run-options.ts';
 import { withFaultsInStartup } from '../../support/simulate-case.ts';
 import { runAlone } from '../../support/single-program.ts';

@@ -5,7 +5,7 @@ import { describe, expect, it } from 'vitest';
 import { prepareScenario } from '../../../src/api/inputs.ts';
 import type { RunResult } from '../../../src/run/index.ts';
 import { caseOf } from '../../../src/scenario/index.ts';
-import { executeCase } from '../../../src/search/load/execute.ts';
+import { explainableRun } from '../../../src/search/load/explainable-run.ts';
 import { type WrittenPhase, withTests } from '../../support/cases.ts';
 import { expectSameFindings } from '../../support/exported-history.ts';
 import { knownLineOf } from '../../support/results.ts';
@@ -36,7 +36,7 @@ function optionsOf(programs: object, { faults = {}, ...keys }: Keys) {
 
 function run(programs: object, keys: Keys = {}): RunResult {
   const options = optionsOf(programs, keys);
-  return executeCase(options.system, options.case).result;
+  return explainableRun({ system: options.system, case: options.case }).result;
 }
 
 function feedPrograms(mistakes: object, env: object = {}): object {

@@ -3,8 +3,8 @@ import { readFileSync, symlinkSync, utimesSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { transformSync } from '@swc/wasm';
 import { describe, expect, it } from 'vitest';
-import { runUnjudged, traceOf } from '../../../src/run/index.ts';
-import { runCase } from '../../../src/search/load/execute.ts';
+import { runCase, traceOf } from '../../../src/run/index.ts';
+import { explainableRun, withEvidence } from '../../../src/search/load/explainable-run.ts';
 import { type PreparedScenario, prepare } from '../../../src/search/load/prepare.ts';
 import type { TraceEntry } from '../../../src/simulator/index.ts';
 import { statedOptions } from '../../support/run-options.ts';
@@ -19,8 +19,8 @@ function linesOfWrites(folder: string, programs: object): Record<string, string>
   const prepared = prepare({ file: join(folder, 'tutti.yaml'), text });
   if ('errors' in prepared) throw new Error(prepared.errors[0]?.message);
   const options = statedOptions(prepared);
-  const recorded = runUnjudged(options, { describes: true });
-  expect(recorded.digest).toBe(runUnjudged(options, {}).digest);
+  const recorded = runCase({ ...options, describes: true }, 'unjudged').details;
+  expect(recorded.digest).toBe(runCase(options, 'unjudged').details.digest);
   const verdicts = traceOf(recorded).entries.flatMap((entry) =>
     markersOf(entry).map((marker) => [marker, verdictOf(marker, entry)]),
   );
@@ -82,7 +82,9 @@ it('a program cannot tell whether its source lines are recorded', () => {
   const { lines, result, runOptions } = runAlone('test/support/fixtures/programs/source-lines', 'observer.cjs');
   expect(lines.at(-1), result.findings[0]?.description).toMatch(/done$/);
   const outputWith = (describes: boolean) =>
-    traceOf(runUnjudged(runOptions, { describes, keepsTrace: true })).entries.flatMap((entry) => outputOf(entry) ?? []);
+    traceOf(runCase({ ...runOptions, describes, keepsTrace: true }, 'unjudged').details).entries.flatMap(
+      (entry) => outputOf(entry) ?? [],
+    );
   expect(outputWith(true)).toEqual(outputWith(false));
 });
 
@@ -91,7 +93,9 @@ it('a finding says why it lacks source lines', () => {
     require('node:v8').promiseHooks.onBefore(() => console.log('a promise that V8 has made for a hook'));
     setTimeout(() => process.exit(1), 5);`;
   const { system, case: given } = runAlone(temporaryFolder({ 'main.cjs': source }), 'main.cjs').runOptions;
-  expect(runCase(system as PreparedScenario, given).evidence?.missing).toMatch(/^source lines, .* behaves differently/);
+  expect(withEvidence(explainableRun({ system: system as PreparedScenario, case: given })).evidence?.missing).toMatch(
+    /^source lines, .* behaves differently/,
+  );
 });
 
 describe('compiled code', () => {

@@ -3,7 +3,7 @@ import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, it } from 'vitest';
 import { prepareScenario } from '../../../src/api/inputs.ts';
-import { executeCase } from '../../../src/search/load/execute.ts';
+import { explainableRun } from '../../../src/search/load/explainable-run.ts';
 import { planOf, testsMeant } from '../../../src/search/load/generated.ts';
 import { describeLinux } from '../../fidelity/linux/compare.ts';
 import { temporaryFolder } from '../../support/temporary-folder.ts';
@@ -48,7 +48,7 @@ chaos: [crashes]`,
     );
   return {
     steps: names.map((name) => name.slice(prefix.length)).sort(),
-    verdictAt: (...steps: string[]) => executeCase(prepared, caseAt(steps)).result.verdict,
+    verdictAt: (...steps: string[]) => explainableRun({ system: prepared, case: caseAt(steps) }).result.verdict,
   };
 }
 

@@ -7,7 +7,7 @@ import { recordedAttackOf, recordedCaseOf } from '../../../src/run/recorded-case
 import type { Case } from '../../../src/scenario/index.ts';
 import { failureOf } from '../../../src/search/failures/failure.ts';
 import { attackRuns } from '../../../src/search/failures/variations.ts';
-import { executeCase } from '../../../src/search/load/execute.ts';
+import { explainableRun } from '../../../src/search/load/explainable-run.ts';
 import { caseOfSeed } from '../../../src/search/load/generated.ts';
 import type { PreparedScenario } from '../../../src/search/load/prepare.ts';
 import { randomSearchRuns } from '../../../src/search/random-search.ts';
@@ -19,9 +19,9 @@ function casesOf(system: PreparedScenario, count: number) {
 
 /** Both recorded forms of the run must have its digest. */
 function expectRepeatable(system: PreparedScenario, given: Case): Execution {
-  const attacked = execute({ system, case: given }, { recordDecisions: true });
+  const attacked = execute({ system, case: given, recordDecisions: true });
   for (const recorded of [recordedAttackOf(attacked) ?? given, recordedCaseOf(attacked)]) {
-    const { simulator, nemesis } = execute({ system, case: recorded }, {});
+    const { simulator, nemesis } = execute({ system, case: recorded });
     expect([simulator.digest.hex(), nemesis.hasAdversary]).toEqual([attacked.simulator.digest.hex(), false]);
   }
   return attacked;
@@ -58,7 +58,9 @@ const impatient = (timeoutUs: number) =>
 
 function findFailure() {
   const prepared = prepareScenario({ protocol: 'impatient', chaos: 'everything' }, { protocol: impatient(2_000_000) });
-  const failing = casesOf(prepared, 400).find((each) => executeCase(prepared, each).result.verdict === 'failed');
+  const failing = casesOf(prepared, 400).find(
+    (each) => explainableRun({ system: prepared, case: each }).result.verdict === 'failed',
+  );
   return defined(failing && failureOf(prepared, failing, 'test'), 'a failure');
 }
 
@@ -86,7 +88,7 @@ describe('the adversary', () => {
   ])('finds %s in the smoke tests', (_, protocol, check) => {
     const prepared = prepareScenario({ chaos: 'everything' }, { protocol });
     const failing = casesOf(prepared, randomSearchRuns.smoke).find((each) =>
-      executeCase(prepared, each).result.findings.some((finding) => finding.check === check),
+      explainableRun({ system: prepared, case: each }).result.findings.some((finding) => finding.check === check),
     );
     expect(failing).toBeDefined();
   });
@@ -98,7 +100,7 @@ describe('the adversary', () => {
   ])('finds %s', (_, mutant) => {
     const prepared = prepareScenario({ protocol: 'raft-chat', chaos: 'everything' }, { mutant });
     const fails = (seed: number) =>
-      executeCase(prepared, caseOfSeed(prepared, String(seed))).result.verdict === 'failed';
+      explainableRun({ system: prepared, case: caseOfSeed(prepared, String(seed)) }).result.verdict === 'failed';
     expect(Array.from({ length: 250 }, (_, nth) => 1 + nth).some(fails)).toBe(true);
   });
 
@@ -107,7 +109,9 @@ describe('the adversary', () => {
     ['is 30 s after the first retry', (attempt: number) => (attempt === 0 ? 20_000 : 30_000_000)],
   ])('waits for a backoff that %s', (_, backoffUs) => {
     const prepared = prepareScenario({ chaos: 'everything' }, { protocol: retransmitter(backoffUs) });
-    expect(casesOf(prepared, 60).flatMap((each) => executeCase(prepared, each).result.findings)).toEqual([]);
+    expect(
+      casesOf(prepared, 60).flatMap((each) => explainableRun({ system: prepared, case: each }).result.findings),
+    ).toEqual([]);
   });
 
   it('ends a long attack early if the protocol retransmits all the while, and a replay ends there too', () => {
@@ -138,13 +142,15 @@ describe('the adversary', () => {
       {},
     );
     for (const each of casesOf(prepared, 20))
-      expect(executeCase(prepared, each).result).toMatchObject({ verdict: 'passed', unmet: [] });
+      expect(explainableRun({ system: prepared, case: each }).result).toMatchObject({ verdict: 'passed', unmet: [] });
   });
 
   it('attacks again to test a fix, so that a longer timeout is none', () => {
     const failure = findFailure();
     const slower = prepareScenario({ protocol: 'impatient' }, { protocol: impatient(6_000_000) });
-    const attacks = attackRuns(defined(failure.attack, 'the attack'), (given) => executeCase(slower, given));
+    const attacks = attackRuns(defined(failure.attack, 'the attack'), (given) =>
+      explainableRun({ system: slower, case: given }),
+    );
     for (const { result } of attacks) if (result.verdict === 'failed') return;
     expect.fail('no new attack outlasts the timeout');
   });
@@ -158,16 +164,18 @@ describe('the adversary', () => {
       },
       {},
     );
-    expect(casesOf(prepared, 10).some((each) => executeCase(prepared, each).result.faults.has('disconnect'))).toBe(
-      true,
-    );
+    expect(
+      casesOf(prepared, 10).some((each) =>
+        explainableRun({ system: prepared, case: each }).result.faults.has('disconnect'),
+      ),
+    ).toBe(true);
   });
 
   it('gives commands', () => {
     const prepared = prepareScenario({ protocol: 'raft-chat', chaos: 'everything' }, {});
     expect(
       casesOf(prepared, 20).some((each) =>
-        execute({ system: prepared, case: each }, {}).nemesis.adversaryOperations.some(
+        execute({ system: prepared, case: each }).nemesis.adversaryOperations.some(
           ({ operation }) => operation.kind === 'command',
         ),
       ),
@@ -181,7 +189,9 @@ describe('the adversary', () => {
       { protocol: 'eager-reliable', model, topology: { clients: 4 }, adversary: { timeout: '10ms' }, faults },
       {},
     );
-    const crashes = casesOf(prepared, 30).map((each) => executeCase(prepared, each).result.faults.get('crash') ?? 0);
+    const crashes = casesOf(prepared, 30).map(
+      (each) => explainableRun({ system: prepared, case: each }).result.faults.get('crash') ?? 0,
+    );
     expect(Math.max(...crashes)).toBe(3);
   });
 
@@ -189,7 +199,7 @@ describe('the adversary', () => {
     const faults = [{ when: 'adversary', wipe: 'chosen' }] as const;
     const prepared = prepareScenario({ workload: { broadcasts: 5 }, faults, ...scenario }, {});
     return casesOf(prepared, 30).map((each) => {
-      const { participants, counters } = execute({ system: prepared, case: each }, {}).simulator;
+      const { participants, counters } = execute({ system: prepared, case: each }).simulator;
       return participants.filter(({ id }) => counters.at('wipe', id) > 0).map(({ name }) => name);
     });
   }

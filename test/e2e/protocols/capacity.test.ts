@@ -5,7 +5,7 @@ import { describe, expect, it } from 'vitest';
 import { explore, replay, reportText, shrink, simulate } from '../../../src/api/index.ts';
 import { prepareScenario } from '../../../src/api/inputs.ts';
 import { defineProtocol, type Message } from '../../../src/contract/index.ts';
-import { runWithDetails, traceOf } from '../../../src/run/index.ts';
+import { runCase, traceOf } from '../../../src/run/index.ts';
 import { statedOptions } from '../../support/run-options.ts';
 import { temporaryFolder } from '../../support/temporary-folder.ts';
 
@@ -44,7 +44,8 @@ describe('the key `capacity`', () => {
     const folder = temporaryFolder({ 'relay.ts': readFileSync('test/support/fixtures/protocols/relay.ts', 'utf8') });
     const protocol = join(folder, 'relay.ts');
     const linesWith = (...set: string[]) => {
-      const { details } = runWithDetails(statedOptions(prepareScenario(small, { protocol, set })), {
+      const { details } = runCase({
+        ...statedOptions(prepareScenario(small, { protocol, set })),
         keepsTrace: true,
         describes: true,
       });

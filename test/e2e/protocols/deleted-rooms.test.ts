@@ -4,10 +4,11 @@
  */
 import { describe, expect, it } from 'vitest';
 import type { AnyPacket, Protocol } from '../../../src/contract/index.ts';
-import { knownNamesOf, protocolSystem, run } from '../../../src/run/index.ts';
+import { knownNamesOf, protocolSystem } from '../../../src/run/index.ts';
 import { caseOf, parseScenario } from '../../../src/scenario/index.ts';
 import { chat, type Laziness } from '../../support/fixtures/lazy/chat.ts';
 import { reasonOf } from '../../support/results.ts';
+import { run } from '../../support/run.ts';
 
 /** What is broadcast in `general` behind its end is rejected, rightly. */
 const scenario = `

@@ -2,9 +2,10 @@
 
 import { expect, it } from 'vitest';
 import { raftChat } from '../../../src/protocols/raft-chat/index.ts';
-import { protocolSystem, run } from '../../../src/run/index.ts';
+import { protocolSystem } from '../../../src/run/index.ts';
 import { caseOf } from '../../../src/scenario/index.ts';
 import { ruleOf } from '../../support/results.ts';
+import { run } from '../../support/run.ts';
 import { shipped } from '../../support/shipped.ts';
 
 /** The faults hit the first leader, last beyond heal, and stay with it. */

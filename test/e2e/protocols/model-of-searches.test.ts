@@ -60,7 +60,7 @@ describe('random runs of five peers', () => {
   ])('have all the faults of %j, and no others', (model, mostDown, kinds) => {
     const seen = new SeenFaults();
     for (const options of randomRunsOf(peers(model), 25))
-      seen.add(traceOf(execute(options, { keepsTrace: true })).entries);
+      seen.add(traceOf(execute({ ...options, keepsTrace: true })).entries);
     expect([seen.mostDown, [...seen.kinds].sort()]).toEqual([mostDown, kinds]);
   });
 });
@@ -91,7 +91,7 @@ it('counts a minority among the voters, and not among spare replicas', () => {
     workload: { broadcasts: 1 },
   } as const;
   const prepared = prepareScenario({ protocol: 'raft-chat', ...cluster, model, faults }, {});
-  expect(execute(statedOptions(prepared), {}).nemesis.faultCounts).toEqual([1, 0, 1]);
+  expect(execute(statedOptions(prepared)).nemesis.faultCounts).toEqual([1, 0, 1]);
 });
 
 it.each<[Model['faulty'], number]>([

@@ -1,8 +1,8 @@
 /** Each poll of a run finds the gaps that a search through the whole history finds. */
 import { expect, it, vi } from 'vitest';
 import { prepareScenario } from '../../../src/api/inputs.ts';
-import { run } from '../../../src/run/index.ts';
 import { caseOfSeed } from '../../../src/search/load/generated.ts';
+import { run } from '../../support/run.ts';
 
 const seen = vi.hoisted(() => ({ skipped: 0, pending: 0, differences: [] as string[] }));
 

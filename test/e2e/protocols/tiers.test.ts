@@ -4,7 +4,7 @@ import { explore, shrink, simulate } from '../../../src/api/index.ts';
 import { prepareScenario } from '../../../src/api/inputs.ts';
 import { defineProtocol, type Message, type NodeSpec, type Protocol } from '../../../src/contract/index.ts';
 import { gapLines } from '../../../src/report/checked-lines.ts';
-import { nodeNamerOf, runWithDetails, traceOf } from '../../../src/run/index.ts';
+import { nodeNamerOf, runCase, traceOf } from '../../../src/run/index.ts';
 import { caseOf } from '../../../src/scenario/index.ts';
 import { smallClusters } from '../../../src/search/failures/shrink/smaller-cluster.ts';
 import { countersOf } from '../../../src/search/totals/of-run.ts';
@@ -15,7 +15,7 @@ const small = { topology: { clients: 3, rooms: 2 }, workload: { broadcasts: 10, 
 
 function run(keys: object, protocol: Protocol | string = sequencedPeers) {
   const prepared = prepareScenario({ protocol, ...small, ...keys }, {});
-  const { result, details } = runWithDetails(statedOptions(prepared), { keepsTrace: true });
+  const { result, details } = runCase({ ...statedOptions(prepared), keepsTrace: true });
   // Under crash-stop, each crash retires its node.
   const crashes = traceOf(details).entries.filter(({ what }) => what === 'retire');
   return { result, details, crashed: crashes.map(({ node }) => nodeNamerOf(details)(node)) };

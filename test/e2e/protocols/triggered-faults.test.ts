@@ -2,7 +2,7 @@
 
 import { describe, expect, it } from 'vitest';
 import { prepareScenario } from '../../../src/api/inputs.ts';
-import { type RunOptions, runWithDetails, traceOf } from '../../../src/run/index.ts';
+import { type RunOptions, runCase, traceOf } from '../../../src/run/index.ts';
 import { caseOf } from '../../../src/scenario/index.ts';
 import { recordedCase } from '../../support/run-options.ts';
 
@@ -21,7 +21,7 @@ function optionsWith(changes: object): RunOptions {
 }
 
 function run(options: RunOptions) {
-  const { result, details } = runWithDetails(options, { keepsTrace: true });
+  const { result, details } = runCase({ ...options, keepsTrace: true });
   const timeOf = (kind: string) => traceOf(details).entries.find(({ what }) => what === kind)?.atUs ?? 0;
   return { ...result, healUs: timeOf('heal'), pausedUs: timeOf('heal') - timeOf('pause') };
 }

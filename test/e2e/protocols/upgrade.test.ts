@@ -7,7 +7,7 @@ import { prepareScenario } from '../../../src/api/inputs.ts';
 import { execute } from '../../../src/run/execution.ts';
 import { recordedAttackOf, recordedCaseOf } from '../../../src/run/recorded-case.ts';
 import { caseOf } from '../../../src/scenario/index.ts';
-import { executeCase } from '../../../src/search/load/execute.ts';
+import { explainableRun } from '../../../src/search/load/explainable-run.ts';
 import { caseOfSeed } from '../../../src/search/load/generated.ts';
 import type { PreparedScenario } from '../../../src/search/load/prepare.ts';
 import type { TraceEntry } from '../../../src/simulator/index.ts';
@@ -49,7 +49,7 @@ const load = (folder: string, mutant?: string) => prepareScenario(join(folder, '
 function restartsOf(system: PreparedScenario, given = caseOf(system.scenario)) {
   const printed: TraceEntry[] = [];
   const record = (entry: TraceEntry) => void (entry.name === 'printed' && printed.push(entry));
-  const { simulator } = execute({ system, case: given }, { tracer: { record } });
+  const { simulator } = execute({ system, case: given, tracer: { record } });
   return printed
     .filter(({ atUs }) => atUs > 0)
     .map(({ node, atUs, detail }) => ({ node: simulator.node(node).name, atUs, text: String(detail) }));
@@ -183,7 +183,7 @@ describe('the search', () => {
     expect(orders.map(({ length }) => length)).toEqual(expect.arrayContaining([1, 5]));
     expect(orders.flat()).not.toContain('master-1');
     for (const seed of seeds)
-      expect(execute({ system, case: caseOfSeed(system, seed) }, {}).simulator.nodeControl.mostDown).toBeLessThan(2);
+      expect(execute({ system, case: caseOfSeed(system, seed) }).simulator.nodeControl.mostDown).toBeLessThan(2);
   });
 
   it('records its upgrades, and finds nothing if both versions are one correct protocol', () => {
@@ -192,10 +192,10 @@ describe('the search', () => {
     let upgradeCount = 0;
     for (const seed of seeds.slice(0, 10)) {
       const given = caseOfSeed(system, seed);
-      const attacked = execute({ system, case: given }, { recordDecisions: true });
+      const attacked = execute({ system, case: given, recordDecisions: true });
       for (const recorded of [recordedAttackOf(attacked) ?? given, recordedCaseOf(attacked)])
-        expect(execute({ system, case: recorded }, {}).simulator.digest.hex()).toBe(attacked.simulator.digest.hex());
-      const { findings, faults } = executeCase(system, given).result;
+        expect(execute({ system, case: recorded }).simulator.digest.hex()).toBe(attacked.simulator.digest.hex());
+      const { findings, faults } = explainableRun({ system, case: given }).result;
       expect(findings).toEqual([]);
       upgradeCount += faults.get('upgrade') ?? 0;
     }

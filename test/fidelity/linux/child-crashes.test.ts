@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { runWithDetails } from '../../../src/run/index.ts';
+import { runCase } from '../../../src/run/index.ts';
 import { runAlone } from '../../support/single-program.ts';
 import { temporaryFolder } from '../../support/temporary-folder.ts';
 import { describeLinux } from './compare.ts';
@@ -20,7 +20,7 @@ function runScript(script: string, program: object = {}, faults: readonly object
 
 /** The statuses of the findings, once for each death, and those of the allowed exits. */
 function judge(...args: Parameters<typeof runScript>) {
-  const { result, allowedExits } = runWithDetails(runScript(...args).runOptions, {});
+  const { result, allowedExits } = runCase(runScript(...args).runOptions);
   return {
     crashed: result.findings.flatMap(({ key, exitCount = 1 }) => Array(exitCount).fill(key.status ?? key.name)),
     allowed: allowedExits.map(({ key }) => key.status),

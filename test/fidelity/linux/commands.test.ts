@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest';
 import { printableLines, RunLog } from '../../../src/explain/trace/run-log.ts';
-import { run } from '../../../src/run/index.ts';
 import type { TraceEntry } from '../../../src/simulator/index.ts';
+import { run } from '../../support/run.ts';
 import { runAlone } from '../../support/single-program.ts';
 import { temporaryFolder } from '../../support/temporary-folder.ts';
 import { describeLinux } from './compare.ts';

@@ -4,7 +4,7 @@ import { dirname, join } from 'node:path';
 import { expect, it } from 'vitest';
 import { findBinary } from '../../../src/programs/binaries.ts';
 import { execute } from '../../../src/run/execution.ts';
-import { execAt, executeUntil } from '../../../src/run/stop-point.ts';
+import { execAt, withStopPoint } from '../../../src/run/stop-point.ts';
 import type { TraceEntry } from '../../../src/simulator/index.ts';
 import { busyboxContext, imageTools, isolateImages } from '../../support/images.ts';
 import { scenarioFolder } from '../../support/scenario-folder.ts';
@@ -47,7 +47,7 @@ describeLinux('replay --exec', [], () => {
   it('holds back a fault that waits for the last event', async () => {
     const faults = [{ after: { synced: 'db' }, 'power-loss': 'it', restart: '1s' }];
     const { runOptions } = runAlone(temporaryFolder({ 'main.sh': script }), '', { scenario: { ...keys, faults } });
-    const [{ after: event = 0 } = {}] = execute(runOptions, {}).nemesis.injectedFaults;
+    const [{ after: event = 0 } = {}] = execute(runOptions).nemesis.injectedFaults;
     const outcome = execAt(runOptions, { event }, 1, { words: ['true'], write: () => {} });
     expect(outcome).toMatchObject({ type: 'exited', code: 0 });
   });
@@ -56,10 +56,10 @@ describeLinux('replay --exec', [], () => {
     const { runOptions } = runAlone(temporaryFolder({ 'main.sh': script }), '', { scenario: keys });
     const entries: TraceEntry[] = [];
     const tracer = { record: (entry: TraceEntry) => void entries.push(entry) };
-    const { items } = execute(runOptions, { checkpoints: { every: 1 }, tracer }).simulator.digest.checkpoints();
+    const { items } = execute({ ...runOptions, checkpoints: { every: 1 }, tracer }).simulator.digest.checkpoints();
     const { event } = entries.findLast(({ atUs }) => atUs <= 3_500_000)!;
     for (const stopPoint of [{ event }, { atUs: 3_500_000 }]) {
-      const { digest, events } = executeUntil(runOptions, stopPoint).simulator;
+      const { digest, events } = execute(withStopPoint(runOptions, stopPoint)).simulator;
       const words = digest
         .hex()
         .match(/.{8}/g)!

@@ -3,9 +3,9 @@ import { join } from 'node:path';
 import { expect, it } from 'vitest';
 import { simulate } from '../../../src/api/index.ts';
 import { prepareScenario } from '../../../src/api/inputs.ts';
-import { run } from '../../../src/run/index.ts';
 import { caseOfSeed } from '../../../src/search/load/generated.ts';
 import type { TraceEntry } from '../../../src/simulator/index.ts';
+import { run } from '../../support/run.ts';
 import { describeLinux, type Requirement } from '../linux/compare.ts';
 
 export interface Server {

@@ -3,7 +3,7 @@
 import { resolve } from 'node:path';
 import { expect } from 'vitest';
 import { type HistoryEvent, MessageChecker } from '../../../src/checker/index.ts';
-import { runWithDetails } from '../../../src/run/index.ts';
+import { runCase } from '../../../src/run/index.ts';
 import type { Scenario } from '../../../src/scenario/index.ts';
 import { prepareText } from '../../support/failures.ts';
 import { chatProgram } from '../../support/fixture-chat.ts';
@@ -90,7 +90,7 @@ export function record({ keys, faults }: Example): Recording {
     events.length = event.seq;
     events.push(event);
   };
-  const { result } = runWithDetails(options, { onHistoryEvent });
+  const { result } = runCase({ ...options, onHistoryEvent });
   expect(result.findings.map(({ description }) => description)).toEqual([]);
   expect(result.verdict).toBe('passed');
   return { scenario: options.system.scenario, events };

@@ -4,10 +4,11 @@ import { describe, expect, it } from 'vitest';
 import { InputError, loadProtocol, loadScenario, replay, shrink, simulate } from '../../../src/api/index.ts';
 import { withForwardSlashes } from '../../../src/base/files/folders.ts';
 import { protocolTemplate, scenarioTemplate } from '../../../src/cli/commands/init.ts';
-import { protocolSystem, run } from '../../../src/run/index.ts';
+import { protocolSystem } from '../../../src/run/index.ts';
 import { registry } from '../../../src/search/load/built-in-protocols.ts';
 import { ackBeforeSync, powerLoss, preparedOf, twoPeople } from '../../support/failures.ts';
 import relay from '../../support/fixtures/protocols/sound-relay.ts';
+import { run } from '../../support/run.ts';
 import { optionsOf, recordedCase, statedOptions } from '../../support/run-options.ts';
 import { temporaryFolder } from '../../support/temporary-folder.ts';
 

@@ -180,9 +180,7 @@ it.each([
     operations: [{ at: '1ms', node: 'c3', command: 'lead', arguments: values }],
     faults: [{ at: '5ms', pause: { leader: { shard } }, for: '1ms' }],
   });
-  const { entries } = traceOf(
-    execute({ system: run.prepared, case: caseOf(run.prepared.scenario) }, { keepsTrace: true }),
-  );
+  const { entries } = traceOf(execute({ system: run.prepared, case: caseOf(run.prepared.scenario), keepsTrace: true }));
   expect(entries.flatMap(({ what, node }) => (what === 'pause' ? `c${node}` : []))).toEqual([leader]);
 });
 

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { type Execute, firstDivergence } from '../../../src/explain/divergence.ts';
-import { protocolSystem, runUnjudged } from '../../../src/run/index.ts';
+import { protocolSystem, runCase } from '../../../src/run/index.ts';
 import type { RunOptions } from '../../../src/run/options.ts';
 import { inlineScenario } from '../../support/inline-scenario.ts';
 import { optionsOf } from '../../support/run-options.ts';
@@ -13,13 +13,13 @@ const options: RunOptions = optionsOf(code, scenario);
 
 /** When each event happens. */
 const times = new Map<number, number>();
-runUnjudged(options, { tracer: { record: ({ event, atUs }) => times.set(event, atUs) } });
+runCase({ ...options, tracer: { record: ({ event, atUs }) => times.set(event, atUs) } }, 'unjudged').details;
 const timeOf = (event: number) => times.get(event) ?? 0;
 
 const executed =
   (changed: Partial<RunOptions> = {}): Execute =>
   (wanted) =>
-    runUnjudged({ ...options, ...changed }, wanted);
+    runCase({ ...options, ...changed, ...wanted }, 'unjudged').details;
 
 /** The same run until its clock shows that time; then its first node does one thing more. */
 const laterTimer = (atUs: number): Partial<RunOptions> => ({
@@ -75,7 +75,10 @@ describe('two runs', () => {
   it('have no difference if it does not show again', () => {
     let times = 0;
     const once: Execute = (wanted) =>
-      runUnjudged(times++ === 0 ? { ...options, case: { ...options.case, seed: '2' } } : options, wanted);
+      runCase(
+        { ...(times++ === 0 ? { ...options, case: { ...options.case, seed: '2' } } : options), ...wanted },
+        'unjudged',
+      ).details;
     expect(firstDivergence(executed(), once)).toBeUndefined();
   });
 
@@ -83,7 +86,7 @@ describe('two runs', () => {
     let times = 0;
     const moving: Execute = (wanted) => {
       const changed = times++ === 0 ? { case: { ...options.case, seed: '2' } } : laterTimer(timeOf(4500));
-      return runUnjudged({ ...options, ...changed }, wanted);
+      return runCase({ ...options, ...changed, ...wanted }, 'unjudged').details;
     };
     expect(firstDivergence(executed(), moving)).toBeUndefined();
   });

@@ -2,7 +2,7 @@ import { expect, it } from 'vitest';
 import { frequentTrafficLines } from '../../../src/explain/frequent-traffic.ts';
 import { TrafficSampler } from '../../../src/run/counters/traffic-sampler.ts';
 import { caseOf } from '../../../src/scenario/index.ts';
-import { runCase } from '../../../src/search/load/execute.ts';
+import { explainableRun, withEvidence } from '../../../src/search/load/explainable-run.ts';
 import type { Simulator } from '../../../src/simulator/index.ts';
 import { inlineScenario } from '../../support/inline-scenario.ts';
 
@@ -42,5 +42,7 @@ it('decodes a sample by the first bytes of its connection', () => {
 
 it('a run that ends at its limit of events names its most frequent packets', () => {
   const prepared = inlineScenario('protocol: chat-server, workload: { broadcasts: 500 }, limits: { events: 1000 }');
-  expect(runCase(prepared, caseOf(prepared.scenario)).notes[0]).toMatch(/^most frequent traffic: `[\w-]+` from /);
+  expect(withEvidence(explainableRun({ system: prepared, case: caseOf(prepared.scenario) })).notes[0]).toMatch(
+    /^most frequent traffic: `[\w-]+` from /,
+  );
 });

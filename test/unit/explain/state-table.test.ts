@@ -9,9 +9,9 @@ import { columnsOf } from '../../../src/report/pictures/diagram-data.ts';
 import { recordDiagram } from '../../../src/report/pictures/record.ts';
 import { stateTableOf } from '../../../src/report/pictures/state-table.ts';
 import { stateTableLines } from '../../../src/report/state-table.ts';
-import { runWithDetails, traceOf, withDescribingTrace } from '../../../src/run/index.ts';
+import { runCase, traceOf, withDescribingTrace } from '../../../src/run/index.ts';
 import { stateTableSchema } from '../../../src/search/evidence-schema.ts';
-import { runCase } from '../../../src/search/load/execute.ts';
+import { explainableRun, withEvidence } from '../../../src/search/load/explainable-run.ts';
 import { caseOfSeed } from '../../../src/search/load/generated.ts';
 import { factsOf, printedBlockOf } from '../../support/block.ts';
 import { statedOptions } from '../../support/run-options.ts';
@@ -27,7 +27,7 @@ function runViewstamped(name: string, mutant: string) {
   const prepared = prepareViewstamped(name, mutant);
   // The seed decides whether the packets of a crashed sender arrive.
   for (let seed = 1; seed <= 100; seed++) {
-    const result = runCase(prepared, caseOfSeed(prepared, String(seed)));
+    const result = withEvidence(explainableRun({ system: prepared, case: caseOfSeed(prepared, String(seed)) }));
     if (result.verdict === 'failed') return result;
   }
   return expect.fail('no seed fails');
@@ -56,7 +56,7 @@ function runPeers(state?: (log: Message[]) => unknown, order: 'total' | 'none' =
 operations: [{ at: 10ms, client: c1, broadcast: general }, { at: 50ms, client: c2, broadcast: general }]
 faults: [{ at: 0ms, partition: { from: c1, to: c5 }, for: 30ms }]`;
   const options = statedOptions(prepareScenario(scenario, { protocol }));
-  const { result, details } = runWithDetails(options, { keepsTrace: true });
+  const { result, details } = runCase({ ...options, keepsTrace: true });
   const secrets = lazySecrets(
     () => ['hunter2-hunter2'],
     () => [],
@@ -84,7 +84,7 @@ it('goes back to the send of a late packet, and shows what its sender forgot in 
 it('shows a lost message without a rival, but only if a replica has dropped it', () => {
   const prepared = prepareViewstamped('vr-state-transfer', 'truncates-before-state-transfer');
   const options = statedOptions(prepared);
-  const { result, details } = runWithDetails(options, { keepsTrace: true });
+  const { result, details } = runCase({ ...options, keepsTrace: true });
   const trace = traceOf(withDescribingTrace(options, details));
   const tableAt = (us: number) => {
     const { event, atUs } = trace.entries.find((entry) => entry.atUs > us)!;
@@ -149,7 +149,8 @@ faults: [{ at: 50ms, partition: { isolate: c2 }, for: 100ms }, { at: 200ms, cras
   return prepareScenario(scenario, { protocol });
 }
 
-const runSequencer = (system = prepareSequencer()) => runCase(system, caseOfSeed(system, '1'));
+const runSequencer = (system = prepareSequencer()) =>
+  withEvidence(explainableRun({ system, case: caseOfSeed(system, '1') }));
 
 it('names both peers and both messages of a fork', () => {
   expect(factsOf(runSequencer().evidence)).toMatch(

@@ -2,12 +2,13 @@ import { describe, expect, it } from 'vitest';
 import { questionOfUnmet } from '../../../src/judge/expectations.ts';
 import { merge, questionsOfPlan, type UnmetExpectation } from '../../../src/judge/index.ts';
 import { entriesOf } from '../../../src/report/entries.ts';
-import { type RunResult, run, type SelfCheck } from '../../../src/run/index.ts';
+import type { RunResult, SelfCheck } from '../../../src/run/index.ts';
 import { addCounters } from '../../../src/search/totals/counters.ts';
 import { countersOfRepetition } from '../../../src/search/totals/of-run.ts';
 import { reportOf, searchOf, suiteWith } from '../../support/exploration-results.ts';
 import { inlineScenario } from '../../support/inline-scenario.ts';
 import { scenarioWith, stuckFor, undecidedFor, violationOf } from '../../support/results.ts';
+import { run } from '../../support/run.ts';
 import { statedOptions } from '../../support/run-options.ts';
 
 const passed = scenarioWith({ kind: 'passed' });

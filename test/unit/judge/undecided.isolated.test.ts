@@ -9,6 +9,7 @@ import { mergeShards } from '../../../src/cli/commands/merge.ts';
 import { replayFailure } from '../../../src/cli/commands/replay.ts';
 import { runScenarios } from '../../../src/cli/commands/run.ts';
 import type { Terminal } from '../../../src/cli/terminal.ts';
+import type { RunOptions } from '../../../src/run/index.ts';
 import { failureText } from '../../../src/search/failures/file-text.ts';
 import { ackBeforeSync, failing, powerLoss, twoPeople } from '../../support/failures.ts';
 import { fakeTerminal } from '../../support/fake-terminal.ts';
@@ -19,13 +20,14 @@ vi.mock('../../../src/run/run.ts', async (original) => {
   const actual = await original<typeof import('../../../src/run/run.ts')>();
   const { judgeRun } = await import('../../../src/judge/index.ts');
   const { undecidedFor } = await import('../../support/results.ts');
-  const runWithDetails: typeof actual.runWithDetails = (...options) => {
-    const finished = actual.runWithDetails(...options);
+  const runCase = (options: RunOptions, mode?: 'unjudged') => {
+    if (mode !== undefined) return actual.runCase(options, mode);
+    const finished = actual.runCase(options);
     const { result, details } = finished;
     const facts = { ...result, ...(['2', 'defaults'].includes(result.seed) && undecidedFor()) };
     return { ...finished, result: { ...facts, ...judgeRun(facts, details.scenario.expect) } };
   };
-  return { ...actual, runWithDetails };
+  return { ...actual, runCase };
 });
 
 const namesSeed = /c2 never delivered c1-1.*(--seed 2.*inconclusive|inconclusive.*seed 2)/s;

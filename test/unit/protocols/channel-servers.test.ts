@@ -2,8 +2,9 @@ import { describe, expect, it } from 'vitest';
 import { itemAt } from '../../../src/base/lists.ts';
 import { channelServers } from '../../../src/protocols/channel-servers/index.ts';
 import { Ring } from '../../../src/protocols/channel-servers/ring.ts';
-import { protocolSystem, run, runWithDetails, traceOf } from '../../../src/run/index.ts';
+import { protocolSystem, runCase, traceOf } from '../../../src/run/index.ts';
 import { isObservation } from '../../../src/simulator/engine/trace.ts';
+import { run } from '../../support/run.ts';
 import { optionsOf } from '../../support/run-options.ts';
 import { shipped } from '../../support/shipped.ts';
 
@@ -50,7 +51,7 @@ it.each(['poll', 'subscribe', 'batch'])('needs no `%s` for each room', (name) =>
       'settings.batchUs=100000',
       'faults=[{ at: 4s, pause: ring, for: 1ms }]',
     ]);
-    const { details } = runWithDetails(optionsOf(protocolSystem(channelServers), scenario), { keepsTrace: true });
+    const { details } = runCase({ ...optionsOf(protocolSystem(channelServers), scenario), keepsTrace: true });
     const entries = traceOf(details).entries.filter(({ atUs }) => atUs > 1_000_000 && atUs < 4_000_000);
     const packets = entries.flatMap((entry) => (entry.what === 'send' ? entry.detail.kind : []));
     const timers = entries.flatMap((entry) => (entry.what === 'timer' ? entry.name : []));
@@ -111,7 +112,7 @@ describe('the members of a dead gateway', () => {
   function traceAfter(crashed: string, ...set: string[]) {
     const fault = `faults=[{ at: 1s, crash: ${crashed} }]`;
     const scenario = shipped('lost-ack', [fault, ...set]);
-    return traceOf(runWithDetails(optionsOf(protocolSystem(channelServers), scenario), { keepsTrace: true }).details);
+    return traceOf(runCase({ ...optionsOf(protocolSystem(channelServers), scenario), keepsTrace: true }).details);
   }
 
   it('spread over all other gateways', () => {

@@ -1,6 +1,7 @@
 import type { Protocol } from '../../../src/contract/index.ts';
-import { knownNamesOf, protocolSystem, type RunResult, run } from '../../../src/run/index.ts';
+import { knownNamesOf, protocolSystem, type RunResult } from '../../../src/run/index.ts';
 import { parseScenario } from '../../../src/scenario/index.ts';
+import { run } from '../../support/run.ts';
 import { optionsOf } from '../../support/run-options.ts';
 
 /** Runs a scenario, told without its name, over some seeds. */

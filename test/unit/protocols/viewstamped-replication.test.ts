@@ -27,7 +27,7 @@ it.each([3, 5] as const)(
       if (what !== 'receive' || atUs >= 1_000_000 || code.quiescence?.heartbeats?.includes(detail.kind)) return;
       arrivals.push(`${atUs / 1_000}ms ${detail.kind}`);
     };
-    execute(optionsOf(code, scenario), { tracer: { record } });
+    execute({ ...optionsOf(code, scenario), tracer: { record } });
     expect(arrivals.sort()).toEqual([
       '151ms Request',
       ...Array(replicas - 1).fill('152ms Prepare'),

@@ -23,7 +23,7 @@ it.each([3, 5])('with %i peers, a message takes 3 (n - 1) + 1 packets and four m
     if (what !== 'receive' || node === other || detail.kind === 'Ping') return;
     if (atUs >= 150_000 && atUs < 1_000_000) arrivals.push(`${Math.round(atUs / 1_000)}ms ${detail.kind}`);
   };
-  execute(optionsOf(code, scenario), { tracer: { record } });
+  execute({ ...optionsOf(code, scenario), tracer: { record } });
   const forEachFollower = ['152ms Propose', '153ms Ack', '154ms Commit'];
   expect(arrivals).toEqual(['151ms Request', ...forEachFollower.flatMap((each) => Array(clients - 1).fill(each))]);
 });

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { explainFinding } from '../../../src/explain/index.ts';
-import { type FinishedRun, runWithDetails, traceOf } from '../../../src/run/index.ts';
+import { type FinishedRun, runCase, traceOf } from '../../../src/run/index.ts';
 import { factsOf } from '../../support/block.ts';
 import { inlineScenario } from '../../support/inline-scenario.ts';
 import { statedOptions } from '../../support/run-options.ts';
@@ -22,11 +22,11 @@ describe('a finished run of a protocol', () => {
   const options = statedOptions(forgetful);
 
   it('is plain data', () => {
-    expectPlain(runWithDetails(options, everything));
+    expectPlain(runCase({ ...options, ...everything }));
   });
 
   it('has no record of each node or event unless it is asked for one', () => {
-    expect(runWithDetails(options, {}).details).toMatchObject({ nodes: undefined, trace: undefined });
+    expect(runCase(options).details).toMatchObject({ nodes: undefined, trace: undefined });
   });
 });
 
@@ -55,7 +55,7 @@ describe('a finished run of programs', () => {
   };
 
   it('is plain data, from which the evidence gets its facts', () => {
-    const finished = runWithDetails(runAlone(temporaryFolder(files), '', { scenario }).runOptions, everything);
+    const finished = runCase({ ...runAlone(temporaryFolder(files), '', { scenario }).runOptions, ...everything });
     expectPlain(finished);
     const { result, details } = structuredClone(finished);
     const { evidence } = explainFinding(traceOf(details), result, result.findings[0]!);

@@ -3,7 +3,7 @@ import { prepareScenario } from '../../../src/api/inputs.ts';
 import { defineProtocol, type Message } from '../../../src/contract/index.ts';
 import { explainFinding, focusOn } from '../../../src/explain/index.ts';
 import { recordDiagram } from '../../../src/report/pictures/record.ts';
-import { findingToShow, runWithDetails, traceOf, withDescribingTrace } from '../../../src/run/index.ts';
+import { findingToShow, runCase, traceOf, withDescribingTrace } from '../../../src/run/index.ts';
 import { protocolSystem } from '../../../src/run/setup/protocol-system.ts';
 import { statedOptions, withCode } from '../../support/run-options.ts';
 
@@ -41,7 +41,7 @@ function failingRun(broadcasts: number, lostNth: number, stateItems = 0) {
     workload: { broadcasts, every: '1ms' },
   } as const;
   const options = withCode(statedOptions(prepareScenario(scenario, {})), protocolSystem(protocol));
-  const { result, details } = runWithDetails(options, {});
+  const { result, details } = runCase(options);
   const finding = findingToShow(result)!;
   const trace = traceOf(withDescribingTrace(options, details, focusOn(finding, result.events)));
   const { evidence } = explainFinding(trace, result, finding);

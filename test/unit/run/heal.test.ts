@@ -15,7 +15,7 @@ it('the heal asks only disconnected clients to connect', () => {
   });
   const prepared = prepare({ file: 'tutti.yaml', text });
   if ('errors' in prepared) throw new Error(prepared.errors[0]?.message);
-  const { requests, simulator } = execute(statedOptions(prepared), {});
+  const { requests, simulator } = execute(statedOptions(prepared));
   const connects = requests.all.filter(({ operation }) => operation.kind === 'connect');
   expect(connects.map(({ node }) => simulator.node(node).name)).toEqual(['c2']);
 });

@@ -1,8 +1,9 @@
 import { describe, expect, it } from 'vitest';
 import { chatServer } from '../../../src/protocols/chat-server/index.ts';
-import { knownNamesOf, protocolSystem, run } from '../../../src/run/index.ts';
+import { knownNamesOf, protocolSystem } from '../../../src/run/index.ts';
 import { parseScenario } from '../../../src/scenario/index.ts';
 import { registry } from '../../../src/search/load/built-in-protocols.ts';
+import { run } from '../../support/run.ts';
 import { optionsOf } from '../../support/run-options.ts';
 
 /** The probes of a run with a new room, given more lines of its scenario. */

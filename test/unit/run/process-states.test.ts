@@ -3,7 +3,7 @@ import { prepareScenario } from '../../../src/api/inputs.ts';
 import { defineProtocol, type Message, type PeerHost } from '../../../src/contract/index.ts';
 import { statesAfter } from '../../../src/report/pictures/shown-states.ts';
 import { statesOf } from '../../../src/report/pictures/states.ts';
-import { type RunOptions, runWithDetails, traceOf, withDescribingTrace } from '../../../src/run/index.ts';
+import { type RunOptions, runCase, traceOf, withDescribingTrace } from '../../../src/run/index.ts';
 import { protocolSystem } from '../../../src/run/setup/protocol-system.ts';
 import { unreadState } from '../../../src/simulator/index.ts';
 import { statedOptions, withCode } from '../../support/run-options.ts';
@@ -14,7 +14,7 @@ type State = (sent: Message[], host: PeerHost<Packet>) => unknown;
 const optionsOf = (yaml: string) => statedOptions(prepareScenario(yaml, {}));
 
 function record(options: RunOptions) {
-  const { details } = runWithDetails(options, { keepsTrace: true });
+  const { details } = runCase({ ...options, keepsTrace: true });
   const { entries } = traceOf(withDescribingTrace(options, details));
   expect(entries.filter(({ what }) => what !== 'state').length).toBe(traceOf(details).entries.length);
   const states = entries.filter(({ what }) => what === 'state');

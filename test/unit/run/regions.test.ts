@@ -1,11 +1,12 @@
 import { describe, expect, it } from 'vitest';
 import { chatServer } from '../../../src/protocols/chat-server/index.ts';
 import { raftChat } from '../../../src/protocols/raft-chat/index.ts';
-import { knownNamesOf, protocolSystem, run } from '../../../src/run/index.ts';
+import { knownNamesOf, protocolSystem } from '../../../src/run/index.ts';
 import { buildNodeLayout, nodesByRegionOf } from '../../../src/run/setup/layout.ts';
 import { networkOf, topologyOf } from '../../../src/run/setup/simulator-config.ts';
 import { parseScenario } from '../../../src/scenario/index.ts';
 import { registry } from '../../../src/search/load/built-in-protocols.ts';
+import { run } from '../../support/run.ts';
 import { optionsOf } from '../../support/run-options.ts';
 
 function scenario(network: string) {

@@ -1,8 +1,9 @@
 import { describe, expect, it } from 'vitest';
 import { explainFinding } from '../../../src/explain/index.ts';
-import { run, runWithDetails, traceOf } from '../../../src/run/index.ts';
+import { runCase, traceOf } from '../../../src/run/index.ts';
 import { inlineScenario } from '../../support/inline-scenario.ts';
 import { violationOf } from '../../support/results.ts';
+import { run } from '../../support/run.ts';
 import { statedOptions } from '../../support/run-options.ts';
 
 const forgetful = inlineScenario(
@@ -30,7 +31,7 @@ describe('a run that fails', () => {
   });
 
   it('is not explained after too many events', () => {
-    const { result, details } = runWithDetails(options, { keepsTrace: true });
+    const { result, details } = runCase({ ...options, keepsTrace: true });
     const [violation = violationOf('persisted/lost')] = result.findings;
     expect(explainFinding(traceOf(details), result, violation).timeline.length).toBeGreaterThan(1);
     const late = { ...violation, event: 250_001 };

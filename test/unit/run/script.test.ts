@@ -4,7 +4,7 @@ import { prepareScenario } from '../../../src/api/inputs.ts';
 import { execute } from '../../../src/run/execution.ts';
 import { boundsOf } from '../../../src/run/facts/bounds.ts';
 import { recordedCaseOf } from '../../../src/run/recorded-case.ts';
-import { runWithDetails } from '../../../src/run/run.ts';
+import { runCase } from '../../../src/run/run.ts';
 import { Phase } from '../../../src/run/script/phase.ts';
 import { caseOf } from '../../../src/scenario/index.ts';
 import { type WrittenPhase, withTests } from '../../support/cases.ts';
@@ -32,7 +32,7 @@ function optionsOf({ phases, operations = [], faults = [], ...keys }: Script) {
 }
 
 function run(script: Script) {
-  return runWithDetails(optionsOf(script), {}).result;
+  return runCase(optionsOf(script)).result;
 }
 
 const backlog = {
@@ -54,8 +54,8 @@ describe('a fault with `through`', () => {
 
   it('keeps its length in a recorded case, which has no script', () => {
     const options = optionsOf(backlog);
-    const scripted = execute(options, { recordDecisions: true });
-    const repeated = execute({ ...options, case: recordedCaseOf(scripted) }, {});
+    const scripted = execute({ ...options, recordDecisions: true });
+    const repeated = execute({ ...options, case: recordedCaseOf(scripted) });
     expect(boundsOf(repeated).offlineUs).toBe(boundsOf(scripted).offlineUs);
   });
 

@@ -1,7 +1,7 @@
 import { beforeEach, describe, expect, it, vi } from 'vitest';
 import { defined } from '../../../src/base/assert.ts';
 import type { AnyPacket, Process, Protocol } from '../../../src/contract/index.ts';
-import { protocolSystem, run } from '../../../src/run/index.ts';
+import { protocolSystem } from '../../../src/run/index.ts';
 import { caseOf } from '../../../src/scenario/index.ts';
 import { failureOf } from '../../../src/search/failures/failure.ts';
 import { replay } from '../../../src/search/failures/replay.ts';
@@ -11,6 +11,7 @@ import type { TraceEntry } from '../../../src/simulator/index.ts';
 import { runUnguarded } from '../../../src/simulator/sandbox/guard.ts';
 import { cpuClock } from '../../../src/simulator/sandbox/time-limit.ts';
 import { forgetfulServer, inlineScenario } from '../../support/inline-scenario.ts';
+import { run } from '../../support/run.ts';
 import { optionsOf, withCode } from '../../support/run-options.ts';
 
 /** As a stopped process or a sleeping machine: wall time passes, and no CPU time. */

@@ -1,9 +1,9 @@
 import { expect, it } from 'vitest';
 import { simulate } from '../../../src/api/index.ts';
-import { run } from '../../../src/run/index.ts';
 import { caseOf } from '../../../src/scenario/index.ts';
 import { type WrittenPhase, withTests } from '../../support/cases.ts';
 import { inlineScenario } from '../../support/inline-scenario.ts';
+import { run } from '../../support/run.ts';
 
 type Faults = WrittenPhase['faults'];
 

@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
 import { transfersOf } from '../../../src/explain/trace/transfers.ts';
-import { type Focus, type RunDetails, runWithDetails, traceOf, withDescribingTrace } from '../../../src/run/index.ts';
+import { type Focus, type RunDetails, runCase, traceOf, withDescribingTrace } from '../../../src/run/index.ts';
 import { TraceRecorder } from '../../../src/run/trace-recorder.ts';
 import { forgetfulServer, inlineScenario } from '../../support/inline-scenario.ts';
 import { statedOptions } from '../../support/run-options.ts';
@@ -59,7 +59,7 @@ it('a late trace keeps earlier faults, and pairs the reads of an earlier connect
 
 it('one repetition gives the events that a trace lacks', () => {
   const options = statedOptions(inlineScenario(forgetfulServer));
-  const runAt = (event: number) => runWithDetails(options, { keepsTrace: true, focuses: [focusAt(event)] }).details;
+  const runAt = (event: number) => runCase({ ...options, keepsTrace: true, focuses: [focusAt(event)] }).details;
   const eventsIn = (details: RunDetails) => traceOf(details).entries.filter(({ what }) => what !== 'state').length;
   const late = runAt(900_000);
   expect(eventsIn(late)).toBeLessThan(eventsIn(runAt(0)));

@@ -1,7 +1,8 @@
 import { describe, expect, it } from 'vitest';
 import type { Property, PropertyFactory } from '../../../src/contract/index.ts';
-import { protocolSystem, run, SetupError } from '../../../src/run/index.ts';
+import { protocolSystem, SetupError } from '../../../src/run/index.ts';
 import { inlineScenario } from '../../support/inline-scenario.ts';
+import { run } from '../../support/run.ts';
 import { optionsOf } from '../../support/run-options.ts';
 
 const { scenario, protocol } = inlineScenario(

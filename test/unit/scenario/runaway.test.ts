@@ -2,10 +2,10 @@
 
 import { describe, expect, it } from 'vitest';
 import { inputLimits } from '../../../src/base/limits.ts';
-import { run } from '../../../src/run/index.ts';
 import { caseSchema } from '../../../src/scenario/case-data.ts';
 import { formatError, parseScenario } from '../../../src/scenario/index.ts';
 import { inlineScenario } from '../../support/inline-scenario.ts';
+import { run } from '../../support/run.ts';
 import { statedOptions } from '../../support/run-options.ts';
 import { head, names } from './known-names.ts';
 

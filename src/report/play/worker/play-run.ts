@@ -9,7 +9,7 @@ import {
   nodesOf,
   protocolSystem,
   type RunOptions,
-  runWithDetails,
+  runCase,
   traceOf,
   withDescribingTrace,
 } from '../../../run/index.ts';
@@ -55,7 +55,8 @@ export function playRun(
   const code = protocolSystem(protocol, { reloadProtocol: loadOwnProtocol });
   const options: RunOptions = { system: { code, scenario, mutant: scenario.mutant }, case: given, onProgress };
   const flights = new FlightRecorder(maxEvents);
-  const judged = runWithDetails(options, {
+  const judged = runCase({
+    ...options,
     keepsTrace: true,
     listsSightings: true,
     onStart: ({ simulator }) => flights.watch(simulator),

@@ -17,7 +17,7 @@ import {
   findRecorded,
   type RunOptions,
   type RunResult,
-  runWithDetails,
+  runCase,
   SetupError,
   type System,
   scenarioOfRun,
@@ -365,7 +365,8 @@ function recordRun({ case: given, alignedTo }: ShrinkCandidate, options: RunOpti
     const aligned = alignment?.translateAt(id, series, atUs) ?? id;
     return watch.takeEventName() ?? aligned;
   };
-  const finished = runWithDetails(options, {
+  const finished = runCase({
+    ...options,
     recordDecisions: isPinned || 'of-faults',
     translateAt: isPinned || watch.isWaiting ? translateAt : undefined,
     tracer: watch,
@@ -388,7 +389,8 @@ function recordRun({ case: given, alignedTo }: ShrinkCandidate, options: RunOpti
 }
 
 function runUnrecorded(options: RunOptions, stopUs: number | undefined): FinishedRun {
-  return runWithDetails(options, {
+  return runCase({
+    ...options,
     // `lastingDamageOf` looks up the nodes of commands, and only a run with a trace lists its nodes.
     keepsTrace: recordedOperationsOf(options.case).some(({ operation }) => operation.kind === 'command'),
     checkpoints: { every: 1 },

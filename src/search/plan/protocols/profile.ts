@@ -4,7 +4,7 @@
  */
 import { defined } from '../../../base/assert.ts';
 import type { MessageId, NodeId } from '../../../contract/index.ts';
-import { runUnjudged, scenarioOfRun } from '../../../run/index.ts';
+import { runCase, scenarioOfRun } from '../../../run/index.ts';
 import type { LiveRun } from '../../../run/options.ts';
 import { type Case, type FaultRule, type Scenario, withIds } from '../../../scenario/index.ts';
 import {
@@ -106,7 +106,7 @@ export function measureProfile(input: ChaosInput, cluster: Case): ProtocolProfil
   };
   const given = profilingCaseOf(cluster, scenario, mayCrash && !guessesLeader ? downUs : undefined);
   const options = { system: input, case: given, onProgress };
-  const { end, events, virtualUs } = runUnjudged(options, { tracer: { record }, onStart });
+  const { end, events, virtualUs } = runCase({ ...options, tracer: { record }, onStart }, 'unjudged').details;
   // A partial profile would make the case of a seed depend on the machine.
   if (end === 'memory') throw new OutOfResources(`the profiling run ${describeFullMemory()}`);
   const simulator = defined(running, 'the simulator of the profiling run');

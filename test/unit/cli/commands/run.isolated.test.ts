@@ -6,6 +6,7 @@ import { replay } from '../../../../src/api/index.ts';
 import { InputError } from '../../../../src/api/inputs.ts';
 import { type RunCommandOptions, runScenarios } from '../../../../src/cli/commands/run.ts';
 import { type ReportJson, reportSchema } from '../../../../src/report/index.ts';
+import type { RunOptions } from '../../../../src/run/index.ts';
 import { checksum } from '../../../../src/search/totals/aggregates.ts';
 import { failing, forgets, powerLoss } from '../../../support/failures.ts';
 import { fakeTerminal } from '../../../support/fake-terminal.ts';
@@ -37,12 +38,13 @@ const executions = vi.hoisted(() => ({ count: 0 }));
 
 vi.mock('../../../../src/run/index.ts', async (original) => {
   const actual = await original<typeof import('../../../../src/run/index.ts')>();
-  const runWithDetails: typeof actual.runWithDetails = (options, executionOptions) => {
+  const runCase = (options: RunOptions, mode?: 'unjudged') => {
+    if (mode !== undefined) return actual.runCase(options, mode);
     if (options.case.seed === broken.seed) throw new Error(`the invariant is broken: ${broken.seed}`);
     executions.count++;
-    return actual.runWithDetails(options, executionOptions);
+    return actual.runCase(options);
   };
-  return { ...actual, runWithDetails };
+  return { ...actual, runCase };
 });
 
 afterEach(() => {

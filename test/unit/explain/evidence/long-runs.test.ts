@@ -4,7 +4,7 @@ import { prepareScenario } from '../../../../src/api/inputs.ts';
 import { type Host as AnyHost, defineProtocol, type Message, type Process } from '../../../../src/contract/index.ts';
 import { explainFinding, focusOn } from '../../../../src/explain/index.ts';
 import type { Finding } from '../../../../src/judge/index.ts';
-import { type Evidence, runWithDetails, traceOf, withDescribingTrace } from '../../../../src/run/index.ts';
+import { type Evidence, runCase, traceOf, withDescribingTrace } from '../../../../src/run/index.ts';
 import { Outline } from '../../../../src/run/outline.ts';
 import { protocolSystem } from '../../../../src/run/setup/protocol-system.ts';
 import { evidenceOf, missed, stuck } from '../../../support/chat-evidence.ts';
@@ -80,7 +80,7 @@ function evidenceOfLongRun(bug: 'late' | 'dropped', kind: Finding['kind'], workl
     ...workload,
   } as const;
   const options = withCode(statedOptions(prepareScenario(scenario, {})), protocolSystem(relayedChat(bug)));
-  const { result, details } = runWithDetails(options, { keepsTrace: true });
+  const { result, details } = runCase({ ...options, keepsTrace: true });
   const finding = result.findings.find((each) => each.kind === kind)!;
   const trace = traceOf(withDescribingTrace(options, details, focusOn(finding, result.events)));
   expect(trace.firstEvent).toBeGreaterThan(0);

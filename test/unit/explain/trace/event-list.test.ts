@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { eventListOf } from '../../../../src/explain/trace/event-list.ts';
-import { run } from '../../../../src/run/index.ts';
 import { forgetfulServer, inlineScenario } from '../../../support/inline-scenario.ts';
+import { run } from '../../../support/run.ts';
 import { statedOptions } from '../../../support/run-options.ts';
 
 const options = statedOptions(inlineScenario(forgetfulServer));

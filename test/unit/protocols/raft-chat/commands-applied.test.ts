@@ -8,8 +8,9 @@ import {
 } from '../../../../src/contract/index.ts';
 import { findingsToReport } from '../../../../src/judge/index.ts';
 import { commandsApplied } from '../../../../src/protocols/raft-chat/commands-applied.ts';
-import { protocolSystem, run } from '../../../../src/run/index.ts';
+import { protocolSystem } from '../../../../src/run/index.ts';
 import { inlineScenario } from '../../../support/inline-scenario.ts';
+import { run } from '../../../support/run.ts';
 import { optionsOf } from '../../../support/run-options.ts';
 
 type Command = Extract<Operation, { kind: 'command' }>;

@@ -2,8 +2,8 @@
 
 import { describe, expect, it } from 'vitest';
 import type { EntryBody } from '../../../../src/protocols/raft-chat/state/entry.ts';
-import { run } from '../../../../src/run/index.ts';
 import { inlineScenario } from '../../../support/inline-scenario.ts';
+import { run } from '../../../support/run.ts';
 import { statedOptions } from '../../../support/run-options.ts';
 import { entries, gateway, heartbeatUs, ReplicaUnderTest } from '../raft-paper/replica-under-test.ts';
 import { said } from './entries.ts';

@@ -4,10 +4,11 @@ import type { Terminal } from '../../../../src/cli/terminal.ts';
 import { blockOf } from '../../../../src/report/block.ts';
 import { searchSummary } from '../../../../src/report/search-summary.ts';
 import { fact } from '../../../../src/report/summary.ts';
-import { failureReportOf, run } from '../../../../src/run/index.ts';
+import { failureReportOf } from '../../../../src/run/index.ts';
 import { Deadline } from '../../../../src/search/load/deadline.ts';
 import { reportOf } from '../../../support/exploration-results.ts';
 import { forgetfulServer, inlineScenario } from '../../../support/inline-scenario.ts';
+import { run } from '../../../support/run.ts';
 import { statedOptions } from '../../../support/run-options.ts';
 
 /** The last version of a report with two findings, whose blocks have no evidence. */

@@ -8,13 +8,13 @@ import { chartOf } from '../../../../src/report/pictures/chart.ts';
 import { overviewOf } from '../../../../src/report/pictures/overview.ts';
 import { tilesOfLog } from '../../../../src/report/tiles.ts';
 import { faultBandsOf } from '../../../../src/run/counters/fault-bands.ts';
-import { run } from '../../../../src/run/index.ts';
 import { checkHistory } from '../../../../src/run/logs/check.ts';
 import { Recording } from '../../../../src/run/logs/recording.ts';
 import { parseClaims } from '../../../../src/scenario/claims.ts';
 import { caseOfSeed } from '../../../../src/search/load/generated.ts';
 import { countersOf } from '../../../../src/search/totals/of-run.ts';
 import { findingOf } from '../../../support/exploration-results.ts';
+import { run } from '../../../support/run.ts';
 import { tuttiIn } from '../../../support/scenario-folder.ts';
 import { temporaryFolder } from '../../../support/temporary-folder.ts';
 

@@ -11,7 +11,7 @@ import { prepareStarter, starterSetupOf } from '../../../../src/report/play/star
 import { tierOrderOf } from '../../../../src/report/play/tiers.ts';
 import { playRun } from '../../../../src/report/play/worker/play-run.ts';
 import { tilesOf } from '../../../../src/report/tiles.ts';
-import { runUnjudged, runWithDetails, traceOf } from '../../../../src/run/index.ts';
+import { runCase, traceOf } from '../../../../src/run/index.ts';
 import type { SavedRun } from '../../../../src/search/failures/failure.ts';
 import { runText } from '../../../../src/search/failures/file-data.ts';
 import { caseOfSeed } from '../../../../src/search/load/generated.ts';
@@ -45,7 +45,7 @@ function play(base: BaseRun, ...edits: PlayEdit[]) {
 /** Reads the file as the command does. */
 function repeat(saved: SavedRun) {
   const { options } = openRun(download(saved), {});
-  const details = runUnjudged(options, { checkpoints: { every: 1 }, keepsTrace: true });
+  const details = runCase({ ...options, checkpoints: { every: 1 }, keepsTrace: true }, 'unjudged').details;
   return { ...details, healUs: traceOf(details).entries.find(({ what }) => what === 'heal')?.atUs };
 }
 
@@ -156,7 +156,7 @@ describe('a guarantee does not show as holding', () => {
 
   it('if only restarts can test the durability of some messages', () => {
     const prepared = prepareStarter('zab', []);
-    const run = runWithDetails({ system: prepared, case: caseOfSeed(prepared, '1') }, {});
+    const run = runCase({ system: prepared, case: caseOfSeed(prepared, '1') });
     expect(tilesOf(run.result, countersOf(run.result))[3]).toMatchObject({ name: 'persisted', status: 'holds' });
     const result = { ...run.result, uncheckedDurability: 1 };
     expect(tilesOf(result, countersOf(result))[3]).toMatchObject({ text: 'checked only in part' });

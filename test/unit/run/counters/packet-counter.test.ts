@@ -1,8 +1,9 @@
 import { expect, it } from 'vitest';
 import { makeMessage } from '../../../../src/contract/index.ts';
 import { PacketCounter } from '../../../../src/run/counters/packet-counter.ts';
-import { protocolSystem, run } from '../../../../src/run/index.ts';
+import { protocolSystem } from '../../../../src/run/index.ts';
 import { inlineScenario } from '../../../support/inline-scenario.ts';
+import { run } from '../../../support/run.ts';
 import { optionsOf } from '../../../support/run-options.ts';
 
 function runOf(keys: string) {

@@ -2,10 +2,11 @@
 
 import { describe, expect, it } from 'vitest';
 import { simulate } from '../../../../src/api/index.ts';
-import { protocolSystem, run } from '../../../../src/run/index.ts';
+import { protocolSystem } from '../../../../src/run/index.ts';
 import { withIds } from '../../../../src/scenario/index.ts';
 import type { FaultAction, FaultRule, Target } from '../../../../src/scenario/types.ts';
 import { inlineScenario } from '../../../support/inline-scenario.ts';
+import { run } from '../../../support/run.ts';
 import { optionsOf, statedOptions } from '../../../support/run-options.ts';
 
 const nobody: Target = { kind: 'one', role: 'gateway' };

@@ -3,10 +3,11 @@ import type { AnyPacket, Host, Operation, Protocol } from '../../../../src/contr
 import { chatServer } from '../../../../src/protocols/chat-server/index.ts';
 import { raftChat, raftChatWith } from '../../../../src/protocols/raft-chat/index.ts';
 import { correctRules } from '../../../../src/protocols/raft-chat/state/rules.ts';
-import { protocolSystem, run } from '../../../../src/run/index.ts';
+import { protocolSystem } from '../../../../src/run/index.ts';
 import { type Packet, relay } from '../../../support/fixtures/protocols/relay.ts';
 import { inlineScenario } from '../../../support/inline-scenario.ts';
 import { reasonOf } from '../../../support/results.ts';
+import { run } from '../../../support/run.ts';
 import { optionsOf } from '../../../support/run-options.ts';
 
 const few = 'topology: { gateways: 1, clients: 3 }, workload: { broadcasts: 20, every: 20ms }';

@@ -1,8 +1,9 @@
 import { describe, expect, it } from 'vitest';
-import { protocolSystem, run } from '../../../../src/run/index.ts';
+import { protocolSystem } from '../../../../src/run/index.ts';
 import { DamageTracker } from '../../../../src/run/nemesis/damage-tracker.ts';
 import { outcomeOf } from '../../../support/fixture-chat.ts';
 import { inlineScenario } from '../../../support/inline-scenario.ts';
+import { run } from '../../../support/run.ts';
 import { optionsOf } from '../../../support/run-options.ts';
 
 const nodes = [

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { runWithDetails } from '../../../../src/run/run.ts';
+import { runCase } from '../../../../src/run/run.ts';
 import { inlineScenario } from '../../../support/inline-scenario.ts';
 import { recordedCase, statedOptions } from '../../../support/run-options.ts';
 
@@ -11,5 +11,5 @@ it('a recorded crash right after a boot waits for the handler of that boot', () 
   const recorded = recordedCase(statedOptions(system));
   const when = { after: 'chat1 boot #2', delayUs: 0 };
   const faults = recorded.faults.map((step, nth) => (nth === 0 ? step : { ...step, timing: { ...step.timing, when } }));
-  expect(runWithDetails({ system, case: { ...recorded, faults } }, {}).result.verdict).toBe('passed');
+  expect(runCase({ system, case: { ...recorded, faults } }).result.verdict).toBe('passed');
 });

@@ -1,14 +1,14 @@
 import { describe, expect, it } from 'vitest';
 import { execute } from '../../../../src/run/execution.ts';
-import { run } from '../../../../src/run/index.ts';
 import { firstReadNumber } from '../../../../src/run/recovery/final-read.ts';
 import { inlineScenario } from '../../../support/inline-scenario.ts';
+import { run } from '../../../support/run.ts';
 import { statedOptions } from '../../../support/run-options.ts';
 
 /** The ids of the probes of a run, and the pages of its final read. */
 function requestsOf(scenario: string) {
   const options = statedOptions(inlineScenario(`protocol: chat-server, ${scenario}`));
-  const operations = execute(options, {}).phases.performedOperations.map(({ operation }) => operation);
+  const operations = execute(options).phases.performedOperations.map(({ operation }) => operation);
   return {
     probes: operations.flatMap((each) => (each.kind === 'broadcast' && each.isProbe ? [each.message.id] : [])),
     pages: operations.flatMap((each) =>
@@ -49,9 +49,7 @@ describe('the probes of many rooms', () => {
     );
 
   it('are paced', () => {
-    const probes = execute(workspace(400), {}).phases.performedOperations.filter(
-      ({ operation }) => 'isProbe' in operation,
-    );
+    const probes = execute(workspace(400)).phases.performedOperations.filter(({ operation }) => 'isProbe' in operation);
     const gapsUs = probes.slice(1).map(({ atUs }, nth) => atUs - probes[nth]!.atUs);
     expect(probes.length).toBeGreaterThanOrEqual(120);
     expect(Math.min(...gapsUs)).toBe(20_000);

@@ -1,6 +1,7 @@
 import { expect, it } from 'vitest';
-import { protocolSystem, run } from '../../../../src/run/index.ts';
+import { protocolSystem } from '../../../../src/run/index.ts';
 import { inlineScenario } from '../../../support/inline-scenario.ts';
+import { run } from '../../../support/run.ts';
 import { optionsOf } from '../../../support/run-options.ts';
 
 const away = (node: string) => `faults: [{ at: 10ms, crash: ${node}, restart: 6s }]`;

@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
-import { run } from '../../../../src/run/index.ts';
 import { inlineScenario } from '../../../support/inline-scenario.ts';
+import { run } from '../../../support/run.ts';
 import { statedOptions } from '../../../support/run-options.ts';
 
 it.each([

@@ -1,8 +1,9 @@
 import { describe, expect, it } from 'vitest';
 import type { AnyPacket, Host, NodeSpec, Protocol } from '../../../../src/contract/index.ts';
-import { protocolSystem, run } from '../../../../src/run/index.ts';
+import { protocolSystem } from '../../../../src/run/index.ts';
 import { inlineScenario } from '../../../support/inline-scenario.ts';
 import { reasonOf, withNotes } from '../../../support/results.ts';
+import { run } from '../../../support/run.ts';
 import { optionsOf } from '../../../support/run-options.ts';
 
 /** Starts some work at boot, and may return a handler for packets. */

@@ -1,8 +1,9 @@
 /** A correct protocol passes however slow it is, because every end of a run waits. */
 import { expect, it } from 'vitest';
 import { defineProtocol, type Message, withStableStorage } from '../../../../src/contract/index.ts';
-import { knownNamesOf, protocolSystem, run } from '../../../../src/run/index.ts';
+import { knownNamesOf, protocolSystem } from '../../../../src/run/index.ts';
 import { parseScenario } from '../../../../src/scenario/index.ts';
+import { run } from '../../../support/run.ts';
 import { optionsOf } from '../../../support/run-options.ts';
 
 type Packet =

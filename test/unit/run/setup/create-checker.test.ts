@@ -21,7 +21,7 @@ describe('the checker of a run', () => {
     const options = inlineScenario(
       `protocol: raft-chat, topology: { replicas: 1, clients: 2 }, workload: { broadcasts: 30 }, ${settings}`,
     );
-    const { checker } = execute(statedOptions(options), {});
+    const { checker } = execute(statedOptions(options));
     // The check at the end of the run fills new readers, which belong to no node.
     const heard = calls.flatMap((call) => {
       if (typeof call === 'number') return `asked ${call}`;

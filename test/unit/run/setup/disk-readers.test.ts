@@ -1,7 +1,8 @@
 import { describe, expect, it } from 'vitest';
 import type { AnyPacket, DiskReader, DurableMessage, Protocol } from '../../../../src/contract/index.ts';
-import { protocolSystem, run } from '../../../../src/run/index.ts';
+import { protocolSystem } from '../../../../src/run/index.ts';
 import { inlineScenario } from '../../../support/inline-scenario.ts';
+import { run } from '../../../support/run.ts';
 import { optionsOf } from '../../../support/run-options.ts';
 
 const { scenario: few, protocol: sound } = inlineScenario(

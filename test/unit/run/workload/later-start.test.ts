@@ -1,12 +1,12 @@
 import { describe, expect, it } from 'vitest';
 import { execute } from '../../../../src/run/execution.ts';
-import { run } from '../../../../src/run/index.ts';
 import { caseSchema, printCase } from '../../../../src/scenario/case-data.ts';
 import type { Case } from '../../../../src/scenario/index.ts';
 import { caseOfSeed } from '../../../../src/search/load/generated.ts';
 import { partHashesOf } from '../../../../src/search/load/system-parts.ts';
 import { maxFactorOf, scale, startOf } from '../../../../src/search/plan/transforms/scale.ts';
 import { inlineScenario } from '../../../support/inline-scenario.ts';
+import { run } from '../../../support/run.ts';
 import { recordedCase, statedOptions } from '../../../support/run-options.ts';
 
 const options = statedOptions(
@@ -15,7 +15,7 @@ const options = statedOptions(
 );
 
 function sendTimesUs(given: Case, { system } = options): readonly number[] {
-  const { performedOperations } = execute({ ...options, system, case: given }, {}).phases;
+  const { performedOperations } = execute({ ...options, system, case: given }).phases;
   return performedOperations.flatMap(({ atUs, operation }) =>
     operation.kind === 'broadcast' && !operation.isProbe ? atUs : [],
   );

@@ -17,7 +17,7 @@ const system = inlineScenario(`protocol: chat-server, topology: { clients: 3, ro
   ]`);
 
 function runOf(given: Case) {
-  const execution = execute({ system, case: given }, { recordDecisions: true });
+  const execution = execute({ system, case: given, recordDecisions: true });
   const operations = execution.requests.all.map(({ operation }) => operation);
   const broadcasts = operations.filter((operation) => operation.kind === 'broadcast');
   const idsOf = (isProbe: true | undefined) =>

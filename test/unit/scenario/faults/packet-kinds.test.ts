@@ -25,7 +25,7 @@ function traceOf(stated: object): readonly TraceEntry[] {
     {},
   );
   const entries: TraceEntry[] = [];
-  execute(optionsOf(code, scenario), { tracer: { record: (entry) => entries.push(entry) } });
+  execute({ ...optionsOf(code, scenario), tracer: { record: (entry) => entries.push(entry) } });
   return entries;
 }
 

@@ -1,6 +1,6 @@
 import { join } from 'node:path';
 import { expect, it } from 'vitest';
-import { failureReportOf, findingToShow, runWithDetails } from '../../../../src/run/index.ts';
+import { failureReportOf, findingToShow, runCase } from '../../../../src/run/index.ts';
 import { describeFailures } from '../../../../src/search/failures/describe.ts';
 import { failureOfRun, lastEventOf } from '../../../../src/search/failures/failure.ts';
 import { chooseProtocol, prepare } from '../../../../src/search/load/prepare.ts';
@@ -41,7 +41,7 @@ function describedWith({ tag = '0', state = '0' }: Variant) {
   const prepared = prepare({ file: 'twice.yaml', text }, chooseProtocol(join(folder, 'twice.ts')));
   if ('errors' in prepared) throw new Error(prepared.errors[0]?.message);
   const options = statedOptions(prepared);
-  const ran = runWithDetails(options, { checkpoints: { every: 1 } });
+  const ran = runCase({ ...options, checkpoints: { every: 1 } });
   const failure = failureOfRun(prepared, options.case, 'test', ran, findingToShow(ran.result)!);
   const found = { failure, report: failureReportOf(ran.result, failure.finding) };
   let events = 0;

@@ -1,11 +1,11 @@
 import { describe, expect, it } from 'vitest';
 import { defined } from '../../../../src/base/assert.ts';
-import { runWithDetails } from '../../../../src/run/index.ts';
+import { runCase } from '../../../../src/run/index.ts';
 import { caseSchema, printCase } from '../../../../src/scenario/case-data.ts';
 import { type Case, caseOf } from '../../../../src/scenario/index.ts';
 import type { RunRecord } from '../../../../src/search/failures/failure.ts';
 import { harderCasesOf } from '../../../../src/search/failures/harder-variations.ts';
-import { executeCase } from '../../../../src/search/load/execute.ts';
+import { explainableRun } from '../../../../src/search/load/explainable-run.ts';
 import { maxBodyBytesOf } from '../../../../src/search/plan/transforms/scale.ts';
 import { ackBeforeSync, failing, powerLoss, prepareText } from '../../../support/failures.ts';
 
@@ -17,10 +17,10 @@ const systemWith = (keys: string) =>
 const system = systemWith(`workload: { broadcasts: 4, every: 100ms, size: 1kB }
 faults: [{ at: 150ms, crash: chat1, restart: 100ms..200ms }]`);
 const written = caseOf(system.scenario, '1');
-const { decisions } = runWithDetails({ system, case: written }, { recordDecisions: true }).details;
+const { decisions } = runCase({ system, case: written, recordDecisions: true }).details;
 const recorded = { ...defined(decisions?.case, 'the recorded case'), seed: '1' };
 
-const run = (given: Case) => executeCase(system, given, { keepsTrace: true });
+const run = (given: Case) => explainableRun({ system, case: given, keepsTrace: true });
 
 function harder(given: Case, bounds = systemWith('')) {
   const found: RunRecord = { case: given, finding, injectedRules: ['crash-chat1'] };

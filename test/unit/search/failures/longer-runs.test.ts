@@ -1,10 +1,10 @@
 import { describe, expect, it } from 'vitest';
 import { defined } from '../../../../src/base/assert.ts';
-import { runWithDetails } from '../../../../src/run/index.ts';
+import { runCase } from '../../../../src/run/index.ts';
 import { assertValidCase } from '../../../../src/scenario/case.ts';
 import { caseOf } from '../../../../src/scenario/index.ts';
 import { measureDamage } from '../../../../src/search/failures/longer-runs.ts';
-import { type ExecutedRun, executeCase } from '../../../../src/search/load/execute.ts';
+import { type ExplainableRun, explainableRun } from '../../../../src/search/load/explainable-run.ts';
 import { withTests } from '../../../support/cases.ts';
 import { ackBeforeSync, failing, powerLoss, prepareText } from '../../../support/failures.ts';
 
@@ -17,7 +17,7 @@ const caseWith = (timing: string) =>
   caseOf(systemWith(`faults: [{ ${timing}, disconnect: c2, for: 1s }]`).scenario, '1');
 
 const written = caseWith('at: 20ms');
-const { decisions } = runWithDetails({ system, case: written }, { recordDecisions: true }).details;
+const { decisions } = runCase({ system, case: written, recordDecisions: true }).details;
 const scripted = withTests(caseOf(system.scenario, '1'), {
   away: [
     { faults: [{ at: '0s', disconnect: 'c2', for: '1s', through: 2 }] },
@@ -31,14 +31,14 @@ describe.each([
   ['recorded', defined(decisions?.case, 'the recorded case')],
   ['scripted', scripted],
 ])('the longer runs of a %s fault', (_, given) => {
-  const runs: ExecutedRun[] = [];
+  const runs: ExplainableRun[] = [];
   const finding = { ...failure.finding, messageId: 'c1-1', room: 'general', test: null };
   const damage = measureDamage(
     { ...failure, case: given, finding },
-    { run: (longer) => runs[runs.push(executeCase(system, longer)) - 1]!, whyCutOff: () => undefined },
+    { run: (longer) => runs[runs.push(explainableRun({ system, case: longer })) - 1]!, whyCutOff: () => undefined },
     0,
   );
-  const faultUsOf = ({ details }: ExecutedRun) =>
+  const faultUsOf = ({ details }: ExplainableRun) =>
     details.injectedFaults[0]!.atUs - (details.times.workloadStartUs ?? 0);
 
   it('are valid, and pass with a correct system', () => {

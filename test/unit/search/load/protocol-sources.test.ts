@@ -2,7 +2,7 @@ import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, it } from 'vitest';
 import { defineProtocol, type Message } from '../../../../src/contract/index.ts';
-import { runUnjudged, traceOf } from '../../../../src/run/index.ts';
+import { runCase, traceOf } from '../../../../src/run/index.ts';
 import { codeFrameOf } from '../../../../src/run/trace.ts';
 import { type ChosenProtocol, chooseProtocol, prepare } from '../../../../src/search/load/prepare.ts';
 import { statedOptions } from '../../../support/run-options.ts';
@@ -39,8 +39,8 @@ function load(text = source) {
 
 /** The text of the line of each kind of entry that has one. */
 function linesOf(options: ReturnType<typeof optionsOf>): Record<string, string | undefined> {
-  const recorded = runUnjudged(options, { keepsTrace: true, describes: true });
-  expect(recorded.digest).toBe(runUnjudged(options, {}).digest);
+  const recorded = runCase({ ...options, keepsTrace: true, describes: true }, 'unjudged').details;
+  expect(recorded.digest).toBe(runCase(options, 'unjudged').details.digest);
   const lines = traceOf(recorded).entries.flatMap(({ what, name, source }) => {
     const text = source && readFileSync(source.file, 'utf8').split('\n')[source.line - 1];
     return text === undefined ? [] : [[name ?? what, text.trim()]];
@@ -95,7 +95,7 @@ it('a shipped protocol has no lines', () => {
 
 it('a code frame has one line before and after, without secrets', () => {
   const { options } = load();
-  const trace = traceOf(runUnjudged(options, { keepsTrace: true }));
+  const trace = traceOf(runCase({ ...options, keepsTrace: true }, 'unjudged').details);
   const text = "one\r\nconst url = 'redis://app:hunter2@db';\r\nconnect(url);\r\n";
   const secrets = { values: [], messageIds: new Set<string>() };
   expect(

@@ -1,12 +1,13 @@
 import { afterEach, describe, expect, it, onTestFinished, vi } from 'vitest';
 import type { AnyPacket, NodeSpec, Protocol } from '../../../../src/contract/index.ts';
 import type { RunOptions } from '../../../../src/run/index.ts';
-import { protocolSystem, run } from '../../../../src/run/index.ts';
+import { protocolSystem } from '../../../../src/run/index.ts';
 import { describeNonDeterminism } from '../../../../src/run/non-determinism.ts';
 import { loadProtocol } from '../../../../src/search/load/load-protocol.ts';
 import { checkDeterminism } from '../../../../src/search/load/self-check.ts';
 import { Simulator } from '../../../../src/simulator/index.ts';
 import { inlineScenario } from '../../../support/inline-scenario.ts';
+import { run } from '../../../support/run.ts';
 import { optionsOf, statedOptions, withCode } from '../../../support/run-options.ts';
 
 const few = 'topology: { clients: 3 }, workload: { broadcasts: 8, every: 20ms }';

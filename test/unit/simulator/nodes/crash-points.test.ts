@@ -51,10 +51,12 @@ function runWith(boot: Handler, fault: ScenarioFault, change = (stated: Case) =>
     faults: [{ ...fault, restart: 'never' } as ScenarioFault],
   } as const;
   const prepared = prepareScenario(scenario, { protocol });
-  const execution = execute(
-    { system: prepared, case: change(caseOf(prepared.scenario)) },
-    { keepsTrace: true, recordDecisions: true },
-  );
+  const execution = execute({
+    system: prepared,
+    case: change(caseOf(prepared.scenario)),
+    keepsTrace: true,
+    recordDecisions: true,
+  });
   const lines = traceOf(execution).entries.flatMap((entry) => {
     if (entry.what === 'send') return `to c${entry.other}`;
     if (entry.what === 'observe') return String(entry.detail[0]);

@@ -1,4 +1,4 @@
-/** Runs a case on a loaded system, for a search or a command. */
+/** Adds to `runCase` what a search or a command needs: checks of the user's setup, notes, and evidence on request. */
 
 import { frequentTrafficLines } from '../../explain/frequent-traffic.ts';
 import { explainFinding, focusOn } from '../../explain/index.ts';
@@ -11,7 +11,7 @@ import {
   type RunOptions,
   type RunReport,
   type RunResult,
-  runWithDetails,
+  runCase,
   withDescribingTrace,
 } from '../../run/index.ts';
 import type { Case } from '../../scenario/index.ts';
@@ -21,14 +21,7 @@ import { unlessAborted } from './deadline.ts';
 import { completeProfile } from './generated.ts';
 import type { PreparedScenario } from './prepare.ts';
 
-export interface ExtraRunOptions extends Pick<RunOptions, 'tracer' | 'onProgress' | 'isFirstStart' | 'onMilestone'> {
-  /** Keeps the trace even for a system whose runs do not keep one by default. */
-  readonly keepsTrace?: boolean | undefined;
-  /** Records the source lines at once, so that the evidence needs no repetition. */
-  readonly describes?: boolean;
-}
-
-export interface ExecutedRun extends FinishedRun {
+export interface ExplainableRun extends FinishedRun {
   readonly case: Case;
   /** Collects the evidence for a finding or an allowed exit. May repeat the whole run, so a search does not call this. */
   explain(finding: Finding): FailureReport;
@@ -39,15 +32,13 @@ export interface ExecutedRun extends FinishedRun {
   profile(): Profile | undefined;
 }
 
-/** Runs the case once. @throws SetupError if it does not fit the system. */
-export function executeCase(system: PreparedScenario, given: Case, extra: ExtraRunOptions = {}): ExecutedRun {
-  const { keepsTrace, describes = false, tracer, onProgress, isFirstStart, onMilestone } = extra;
+/** @throws SetupError if the case does not fit the system. */
+export function explainableRun(ofRun: RunOptions<PreparedScenario>): ExplainableRun {
+  const { system, case: given, onProgress } = ofRun;
+  // The further runs get none of the options that record or watch this one.
   const options = { system, case: given, onProgress };
   const startedMs = performance.now();
-  const finished = runWithDetails(
-    { isFirstStart, onMilestone, mayBeCutOff: true, ...options },
-    { tracer, keepsTrace, describes, checkpoints: { every: 1 }, rejectsMisuse: true },
-  );
+  const finished = runCase({ mayBeCutOff: true, rejectsMisuse: true, checkpoints: { every: 1 }, ...ofRun });
   const { result, details } = finished;
   const { cutOffEvent } = details;
   // Check for mistakes in the user's browser steps. Generated cases skip this, because the test plan begins with a
@@ -79,9 +70,8 @@ function notesOf({ ignored, code }: PreparedScenario, { details: { traffic } }: 
   return [...ignored.map((name) => `${code.name} ignores ${name}`), ...ofTraffic];
 }
 
-/** The result of a case, with the evidence for one finding if it has any. */
-export function runCase(system: PreparedScenario, given: Case, extra: ExtraRunOptions = {}): RunResult & RunReport {
-  const { result, explain } = executeCase(system, given, extra);
+/** The result of a run, with the evidence for one finding if it has any. */
+export function withEvidence({ result, explain }: ExplainableRun): RunResult & RunReport {
   const finding = findingToShow(result);
   return finding === undefined ? { ...result, finding, timeline: [] } : { ...result, ...explain(finding) };
 }
