@@ -29,7 +29,7 @@ async function save(page: Page, last: string, name: string): Promise<void> {
   const { width } = defined(page.viewportSize() ?? undefined, 'the size of the page');
   const clip = { x: 0, y: 0, width, height: Math.ceil(box.y + box.height) + 4, scale: 1.5 };
   const session = await page.context().newCDPSession(page);
-  const { data } = await session.send('Page.captureScreenshot', { format: 'webp', quality: 80, clip });
+  const { data } = await session.send('Page.captureScreenshot', { format: 'webp', quality: 90, clip });
   writeFileSync(`scenarios/manual/${name}.webp`, Buffer.from(data, 'base64'));
 }
 
