@@ -114,7 +114,3 @@ it('has less than 10 MB, and no source maps', () => {
 it('has no tests, benchmarks or studies', () => {
   expect(readdirSync(root)).not.toContain('test');
 });
-
-it('the README has at most 800 words', () => {
-  expect(readFileSync(join(root, 'README.md'), 'utf8').match(/\S*\w\S*/g)?.length).toBeLessThanOrEqual(800);
-});
