@@ -107,7 +107,7 @@ function questionInReplay(expectation: UnmetExpectation): OpenQuestion {
  * that is being shrunk, which do not count. Nor do coverage gaps, because the shrinker removes faults and messages on
  * purpose.
  */
-export function judgeTrial(run: RunFacts, otherKeys: readonly FindingKey[]): Judgement {
+export function judgeCandidate(run: RunFacts, otherKeys: readonly FindingKey[]): Judgement {
   const { findings } = judgeRun(run, { kind: 'passed' });
   const mayHide = mayHaltHideFinding(run, otherKeys);
   const isNew = ({ key, causedBy }: Finding) => !causedBy?.isCertain && !includesKey(otherKeys, key);

@@ -105,7 +105,7 @@ export interface Damage {
   readonly base: number;
 }
 
-/** In trials, a harmless change raised an entry from 2 messages to 16, and a harmful one from 82 to 526. */
+/** In experiments, a harmless change raised an entry from 2 messages to 16, and a harmful one from 82 to 526. */
 const worseFactor = 3;
 const worseMargin = 20;
 

@@ -5,9 +5,9 @@ export { covers, type EntryId, findingsToReport, findingsWithEntry, nameOfEntry,
 export { allRunsPpm, anyRunPpm, type UnmetExpectation, unmetKinds } from './expectations.ts';
 export {
   isInDoubt,
+  judgeCandidate,
   judgeFix,
   judgeRecordedRun,
-  judgeTrial,
 } from './fix.ts';
 export { type Doubt, type DoubtCause, judgeLog } from './log.ts';
 export { answerOfReplay, type ReplayAnswer } from './replay.ts';

@@ -13,7 +13,15 @@ import { runAndClimb } from './ladders.ts';
 import type { TimeLimits } from './load/deadline.ts';
 import { chaosOf, unknownTestError } from './load/generated.ts';
 import { asScenarioError, type PreparedScenario } from './load/prepare.ts';
-import { type Chaos, type Plan, type PlanEntry, type Profile, type Stage, stages, withTrial } from './plan/index.ts';
+import {
+  type Chaos,
+  type Plan,
+  type PlanEntry,
+  type Profile,
+  type Stage,
+  stages,
+  withProfilingRun,
+} from './plan/index.ts';
 import { randomSearchOf, randomSearchRuns } from './random-search.ts';
 import { isInShard, type PlanResults, type Shard, type TestOutcome, unsharded } from './report.ts';
 
@@ -260,10 +268,10 @@ export class Jobs {
     const attempts = [first];
     let { profile } = first;
     for (const names of hasStarted ? ofFirstJob.profilingGroups.slice(1) : []) {
-      const trial = await attemptGroup(ofFirstJob, attempts.length);
-      if (trial === undefined) break;
-      attempts.push(trial);
-      profile = withTrial(profile, names, trial);
+      const later = await attemptGroup(ofFirstJob, attempts.length);
+      if (later === undefined) break;
+      attempts.push(later);
+      profile = withProfilingRun(profile, names, later);
     }
     this.#isHopeless = first.result?.tests.length === 0;
     const plan = this.#adopt(profile, chaos);

@@ -99,27 +99,29 @@ export async function compare(
   options: ComparisonOptions,
 ): Promise<readonly ComparisonRow[]> {
   rejectFixedKeys(options.set);
-  const trials = candidates.map((candidate) => comparedModels.map((model) => new Trial(candidate, model, options.set)));
+  const tallies = candidates.map((candidate) =>
+    comparedModels.map((model) => new ModelTally(candidate, model, options.set)),
+  );
   const withoutFaults = candidates.map((candidate) => scenarioForCosts(candidate, options.set));
-  let open = trials.flat();
+  let open = tallies.flat();
   options.onRound?.(withoutFaults.length + open.length * options.seeds);
   const costs = await runRound(withoutFaults, { ...options, seeds: 1, selfCheckPpm: 0 });
   while (open.length > 0) {
     const scenarios = open.map(({ scenario }) => scenario);
     const rounds = await runRound(scenarios, options);
-    for (const [index, trial] of open.entries()) trial.add(itemAt(rounds, index));
-    open = options.deadline.isInterrupted ? [] : open.filter((trial) => trial.mayHideViolation);
-    for (const trial of open) trial.dropViolatedClaims();
+    for (const [index, tally] of open.entries()) tally.add(itemAt(rounds, index));
+    open = options.deadline.isInterrupted ? [] : open.filter((tally) => tally.mayHideViolation);
+    for (const tally of open) tally.dropViolatedClaims();
     if (open.length > 0) options.onRound?.(open.length * options.seeds);
   }
-  for (const ofCandidate of trials) for (const trial of ofCandidate) trial.adoptViolations(itemAt(ofCandidate, 0));
+  for (const ofCandidate of tallies) for (const tally of ofCandidate) tally.adoptViolations(itemAt(ofCandidate, 0));
   return candidates.map(({ name, chosen }, index) => ({
     name,
     ownModel: completeModel({}, chosen.protocol.model),
-    models: itemAt(trials, index).map((trial) => trial.result),
+    models: itemAt(tallies, index).map((tally) => tally.result),
     untestedFailures: untestedFailuresOf(
       machinesOf(itemAt(withoutFaults, index).prepared),
-      itemAt(trials, index).flatMap((trial) => trial.failedGroups),
+      itemAt(tallies, index).flatMap((tally) => tally.failedGroups),
     ),
     costs: itemAt(costs, index).runs.find(({ verdict }) => verdict === 'passed'),
   }));
@@ -152,7 +154,7 @@ async function runRound(scenarios: readonly ExploredScenario[], options: Compari
 }
 
 /** Accumulates the results of one protocol under one fault model, over several rounds of runs. */
-class Trial {
+class ModelTally {
   /** The scenario for the next round. */
   scenario: ExploredScenario;
   /** One entry for each run. A permanent crash counts only under crash-stop, because only that mark claims it. */
@@ -213,7 +215,7 @@ class Trial {
   }
 
   /** Copies the violations of the failure-free model, because its runs are also valid under every harsher model. */
-  adoptViolations(withoutFailures: Trial): void {
+  adoptViolations(withoutFailures: ModelTally): void {
     for (const [claim, cell] of withoutFailures.#cells)
       if (withoutFailures.#isViolated(claim) && !this.#isViolated(claim)) this.#cells.set(claim, cell);
   }

@@ -71,7 +71,7 @@ export function failingReports({ report, otherReports }: Replay): readonly Failu
 }
 
 /**
- * A replay ends where the recorded run was cut off. After a change, the finding may only come later. So if a trial
+ * A replay ends where the recorded run was cut off. After a change, the finding may only come later. So if a first attempt
  * lacks the finding up to that event, the replay runs to its own end.
  */
 export function replayOptionsOf(
@@ -147,7 +147,7 @@ export function replay(
 
 /**
  * If the run is expected to repeat the recorded one, it records states and source lines at once. The recorded digest
- * then shows that they have not changed it. A tracer must get each event once, so its run is never a trial.
+ * then shows that they have not changed it. A tracer must get each event once, so it never watches a first attempt.
  */
 function runOfReplay(failure: Failure, prepared: PreparedScenario, options: RunOptions, tracer?: Tracer): FinishedRun {
   const recording = {

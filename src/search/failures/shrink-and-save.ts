@@ -3,13 +3,13 @@
 import { type Deadline, nowMs } from '../load/deadline.ts';
 import type { PreparedScenario } from '../load/prepare.ts';
 import type { Failure } from './failure.ts';
+import type { CandidateLimits } from './shrink/candidate-runner.ts';
 import { type ShrinkResult, shrinkAndExplain } from './shrink/index.ts';
-import type { TrialLimits } from './shrink/trials.ts';
 
 /** Throttles saves: shrinking a protocol can improve every few milliseconds, so file writes would double its time. */
 const saveEveryMs = 200;
 
-interface Limits extends TrialLimits {
+interface Limits extends CandidateLimits {
   readonly deadline: Deadline;
   /** Shrinking ends once the failure has no more elements than this. */
   readonly enoughElements?: number | undefined;

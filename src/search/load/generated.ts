@@ -14,7 +14,7 @@ import {
   type Profile,
   randomStage,
   stages,
-  withTrial,
+  withProfilingRun,
 } from '../plan/index.ts';
 
 type OnProgress = RunOptions['onProgress'];
@@ -103,7 +103,7 @@ function profilingOf(prepared: Source, { onProgress, onMilestone }: ProfilingHoo
   for (const names of ofFirstJob.profilingGroups.slice(1)) {
     const { result, details } = judgedRun(optionsOf(ofFirstJob, names));
     const own = measureProfile(details, []);
-    profile = withTrial(profile, names, { result, profile: own });
+    profile = withProfilingRun(profile, names, { result, profile: own });
   }
   const profiling = { profile, flawedRuns };
   profiles.set(prepared.scenario, profiling);

@@ -1,7 +1,7 @@
 /** Generates cases for the key `chaos`: first a plan of tests, then random runs. */
 
 export { Chaos } from './chaos.ts';
-export { measureProfile, withTrial } from './measure-profile.ts';
+export { measureProfile, withProfilingRun } from './measure-profile.ts';
 export {
   generators,
   isMeant,

@@ -141,30 +141,30 @@ function sampledStepsOf(
 }
 
 /** A profiling run that tries large messages or several rooms. Both fields are undefined if the run has no result. */
-interface Trial {
+interface ProfilingRun {
   readonly result?: RunResult | undefined;
   readonly profile?: Profile | undefined;
 }
 
 /**
- * Updates the system profile with the result of a trial run, which ran the tests `names`. A trial run shows either
+ * Updates the system profile with the result of a later profiling run, which ran the tests `names`. It shows either
  * whether the service supports several rooms, or the largest message size that it delivers and the cost of a silence.
  */
-export function withTrial(profile: Profile, names: readonly string[], trial: Trial): Profile {
-  if (names.includes(similarRooms.name)) return withTriedRooms(profile, trial.result);
-  if (trial.profile === undefined) return profile;
-  const { maxBytes, silentSecondCostUs } = trial.profile;
+export function withProfilingRun(profile: Profile, names: readonly string[], run: ProfilingRun): Profile {
+  if (names.includes(similarRooms.name)) return withTriedRooms(profile, run.result);
+  if (run.profile === undefined) return profile;
+  const { maxBytes, silentSecondCostUs } = run.profile;
   // The largest message may be just below a limit, and the encoding of other characters may take twice the bytes.
   const safeBytes = Math.floor(maxBytes / 2);
   return { ...profile, maxBytes: Math.max(profile.maxBytes, safeBytes), silentSecondCostUs };
 }
 
 /** Records whether the service keeps rooms apart. If it does not, using two rooms would make every later run fail. */
-function withTriedRooms(profile: Profile, trial: RunResult | undefined): Profile {
+function withTriedRooms(profile: Profile, run: RunResult | undefined): Profile {
   const isAboutRooms = ({ kind, property }: RunResult['findings'][number]) =>
     kind === 'unexpected' || kind === 'stuck' || property === 'liveness';
-  const hasWorked = trial !== undefined && trial.deliveries > 0 && trial.verdict !== 'inconclusive';
-  return { ...profile, keepsRoomsApart: hasWorked && !trial.findings.some(isAboutRooms) };
+  const hasWorked = run !== undefined && run.deliveries > 0 && run.verdict !== 'inconclusive';
+  return { ...profile, keepsRoomsApart: hasWorked && !run.findings.some(isAboutRooms) };
 }
 
 /**

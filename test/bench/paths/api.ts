@@ -2,15 +2,15 @@
 import { readFileSync } from 'node:fs';
 import { afterFailure, failureFile, fewMessages, messages, seeds } from './commands.ts';
 import { chaos, longChat, scenarioFiles, writtenChat } from './inputs.ts';
-import { type Path, passAndFail, type Trial } from './path.ts';
+import { type Invocation, type Path, passAndFail } from './path.ts';
 
 /** The code calls `end` with a verdict, so that the exit code shows it. */
-function calling(code: string, trial: Omit<Trial, 'command'>): Trial {
+function calling(code: string, invocation: Omit<Invocation, 'command'>): Invocation {
   const program = `
     import * as tutti from 'tutti';
     const end = ({ verdict }) => { process.exitCode = { passed: 0, failed: 1 }[verdict] ?? 3; };
     ${code}`;
-  return { ...trial, edits: { ...trial.edits, 'call.mjs': program }, command: 'node call.mjs' };
+  return { ...invocation, edits: { ...invocation.edits, 'call.mjs': program }, command: 'node call.mjs' };
 }
 
 const reportedRun = `const run = tutti.simulate('tutti.yaml'); console.log(tutti.reportText(run)); end(run);`;
@@ -43,12 +43,12 @@ export const apiPaths: readonly Path[] = [
     name: 'api/loadScenario',
     size: [500, 'operations'],
     exitCode: 0,
-    trial: (count) => calling(`tutti.loadScenario('tutti.yaml');`, { files: scenarioFiles(writtenChat(count)) }),
+    invocation: (count) => calling(`tutti.loadScenario('tutti.yaml');`, { files: scenarioFiles(writtenChat(count)) }),
   },
   {
     name: 'api/loadProtocol',
     exitCode: 0,
-    trial: () => calling(`tutti.loadProtocol('./zab.ts');`, { files: protocolFiles() }),
+    invocation: () => calling(`tutti.loadProtocol('./zab.ts');`, { files: protocolFiles() }),
   },
   ...passAndFail('api/simulate+reportText', messages, (size, version) =>
     calling(reportedRun, { files: scenarioFiles(longChat(size, version)) }),
@@ -65,7 +65,7 @@ export const apiPaths: readonly Path[] = [
     name: 'api/loadFailure+shrink',
     size: fewMessages,
     exitCode: 0,
-    trial: (size) => calling(shrunkFailure, afterFailure('', size)),
+    invocation: (size) => calling(shrunkFailure, afterFailure('', size)),
   },
   ...passAndFail('api/scenarios', seeds, (runs, version) =>
     calling(property(runs), { files: scenarioFiles(chaos(version)) }),

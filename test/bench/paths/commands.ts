@@ -12,7 +12,7 @@ import {
   scenarioFiles,
   type Version,
 } from './inputs.ts';
-import { type Path, passAndFail, type Size, type Trial } from './path.ts';
+import { type Invocation, type Path, passAndFail, type Size } from './path.ts';
 
 export const messages: Size = [500, 'messages'];
 /** For a path that makes many runs. */
@@ -23,7 +23,7 @@ const lines: Size = [10_000, 'lines'];
 export const failureFile = 'failures/first.json';
 
 /** A project with the failure of a long chat, as it was found. The version `pass` then fixes the bug. */
-export function afterFailure(command: string, size: number, version: Version = 'fail'): Trial {
+export function afterFailure(command: string, size: number, version: Version = 'fail'): Invocation {
   return {
     files: scenarioFiles(longChat(size, 'fail')),
     setup: `tutti run; mv "$(ls failures/*lost*.json | head -n 1)" ${failureFile}`,
@@ -33,19 +33,19 @@ export function afterFailure(command: string, size: number, version: Version = '
 }
 
 function onScenario(command: string, scenarioOf: (size: number, version: Version) => object) {
-  return (size: number, version: Version): Trial => ({ files: scenarioFiles(scenarioOf(size, version)), command });
+  return (size: number, version: Version): Invocation => ({ files: scenarioFiles(scenarioOf(size, version)), command });
 }
 
 function onFiles(command: string, filesOf: (size: number, version: Version) => Files) {
-  return (size: number, version: Version): Trial => ({ files: filesOf(size, version), command });
+  return (size: number, version: Version): Invocation => ({ files: filesOf(size, version), command });
 }
 
 function onFailure(name: string, size: Size, command: string, exitCode: number): Path {
-  return { name, size, exitCode, trial: (count) => afterFailure(command, count) };
+  return { name, size, exitCode, invocation: (count) => afterFailure(command, count) };
 }
 
 function withoutInput(name: string, command: string): Path {
-  return { name, exitCode: 0, trial: () => ({ files: {}, command }) };
+  return { name, exitCode: 0, invocation: () => ({ files: {}, command }) };
 }
 
 const run = [
@@ -90,7 +90,7 @@ const searches = [
     name: 'compare/protocols',
     size: [2, 'seeds'],
     exitCode: 0,
-    trial: (count) => ({ files: {}, command: `tutti compare --workers 0 --seeds ${count} skeen eager-reliable` }),
+    invocation: (count) => ({ files: {}, command: `tutti compare --workers 0 --seeds ${count} skeen eager-reliable` }),
   },
 ] satisfies Path[];
 
@@ -117,7 +117,7 @@ const checks = [
     name: 'check/without-joined',
     size: lines,
     exitCode: 1,
-    trial: (length) => ({
+    invocation: (length) => ({
       files: logFiles(chatLog(length, 'pass').filter(({ event }) => event !== 'joined' && event !== 'left')),
       command: 'tutti check chat.jsonl',
     }),
@@ -126,7 +126,7 @@ const checks = [
     name: 'check/machines',
     size: lines,
     exitCode: 0,
-    trial: (length) => ({
+    invocation: (length) => ({
       // Nobody joins late, because several files would not show which messages that user must get.
       files: logFiles(chatLog(length, 'pass', Infinity), ({ node }) => `machine-${node.at(-1)}.jsonl`),
       command: 'tutti check machine-*.jsonl',
@@ -145,7 +145,7 @@ function cluster(port: number): Path {
     name: 'cluster',
     size: [100, 'messages'],
     exitCode: 0,
-    trial: (count) => ({ files: {}, command: command(count) }),
+    invocation: (count) => ({ files: {}, command: command(count) }),
   };
 }
 
@@ -159,7 +159,7 @@ export function commandPaths(freePort: number): readonly Path[] {
       name: 'list',
       size: [20, 'files'],
       exitCode: 0,
-      trial: (count) => ({ files: manyScenarios(count, 'pass'), command: 'tutti list scenarios' }),
+      invocation: (count) => ({ files: manyScenarios(count, 'pass'), command: 'tutti list scenarios' }),
     },
     withoutInput('init', 'tutti init example'),
     withoutInput('tour', 'tutti tour'),

@@ -25,11 +25,11 @@ const { values, positionals } = parseArgs({
 });
 
 /** Prints an error and returns undefined, so that one broken path does not cost the other rows. */
-async function costsOf({ name, size, exitCode, trial }: Path, runner: Runner): Promise<Costs | undefined> {
+async function costsOf({ name, size, exitCode, invocation }: Path, runner: Runner): Promise<Costs | undefined> {
   const [count = 0] = size ?? [];
-  const usual = await runner.measure(trial(count), exitCode);
+  const usual = await runner.measure(invocation(count), exitCode);
   const isLargeNeeded = size !== undefined && usual.kind === 'finished';
-  const large = isLargeNeeded ? await runner.measure(trial(count * growthOfInput), exitCode) : undefined;
+  const large = isLargeNeeded ? await runner.measure(invocation(count * growthOfInput), exitCode) : undefined;
   if (usual.kind !== 'error' && large?.kind !== 'error') return { usual, large };
   for (const result of [usual, large]) if (result?.kind === 'error') console.error(`${name}: ${result.reason}`);
   process.exitCode = ExitCode.failed;

@@ -1,10 +1,10 @@
-/** Runs a trial with the build of one checkout, in a temporary project. */
+/** Runs an invocation with the build of one checkout, in a temporary project. */
 import { cpSync, mkdirSync, mkdtempSync, readFileSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { delimiter, dirname, join, resolve } from 'node:path';
 import { runMeasured } from '../perf.ts';
 import type { Files } from './inputs.ts';
-import type { Trial } from './path.ts';
+import type { Invocation } from './path.ts';
 
 export type Result =
   | { readonly kind: 'finished'; readonly seconds: number; readonly megabytes: number }
@@ -38,14 +38,14 @@ export class Runner {
     writeFileSync(join(this.#folder, 'memory.cjs'), memoryHook);
   }
 
-  async measure(trial: Trial, expectedCode: number): Promise<Result> {
-    const original = await this.#setUp(trial);
+  async measure(invocation: Invocation, expectedCode: number): Promise<Result> {
+    const original = await this.#setUp(invocation);
     if (typeof original !== 'string') return original;
     const project = mkdtempSync(join(this.#folder, 'project-'));
     cpSync(original, project, { recursive: true });
-    writeFiles(project, trial.edits ?? {});
+    writeFiles(project, invocation.edits ?? {});
     const { maxSeconds } = this.#limits;
-    const { exitCode, seconds, output, peaksKiB } = await this.#run(trial.command, project, maxSeconds);
+    const { exitCode, seconds, output, peaksKiB } = await this.#run(invocation.command, project, maxSeconds);
     rmSync(project, { recursive: true });
     if (exitCode === undefined) return { kind: 'stopped', seconds: maxSeconds };
     // Node exits with 1 after an uncaught error, as tutti does after a finding.
@@ -59,7 +59,7 @@ export class Runner {
     rmSync(this.#folder, { recursive: true });
   }
 
-  async #setUp({ files, setup }: Trial): Promise<string | Result> {
+  async #setUp({ files, setup }: Invocation): Promise<string | Result> {
     const key = JSON.stringify([files, setup]);
     const known = this.#setups.get(key);
     if (known !== undefined) return known;

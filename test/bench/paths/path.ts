@@ -2,9 +2,9 @@
 import type { Files, Version } from './inputs.ts';
 
 /** Commands are lines of `sh`, in a project that has the files. `tutti` is the command of the measured checkout. */
-export interface Trial {
+export interface Invocation {
   readonly files: Files;
-  /** Not measured. Trials with equal files and an equal setup share its result. */
+  /** Not measured. Invocations with equal files and an equal setup share its result. */
   readonly setup?: string;
   /** Written after the setup, such as the fix of a bug. */
   readonly edits?: Files;
@@ -17,7 +17,7 @@ export interface Path {
   readonly size?: Size;
   /** Any other exit code is an error, because the time would belong to another path. */
   readonly exitCode: number;
-  trial(size: number): Trial;
+  invocation(size: number): Invocation;
 }
 
 export type Size = readonly [count: number, unit: string];
@@ -26,11 +26,11 @@ export type Size = readonly [count: number, unit: string];
 export function passAndFail(
   name: string,
   size: Size,
-  trial: (size: number, version: Version) => Trial,
+  invocation: (size: number, version: Version) => Invocation,
   exitCodeOfFailure = 1,
 ): readonly Path[] {
   return [
-    { name: `${name}/pass`, size, exitCode: 0, trial: (count) => trial(count, 'pass') },
-    { name: `${name}/fail`, size, exitCode: exitCodeOfFailure, trial: (count) => trial(count, 'fail') },
+    { name: `${name}/pass`, size, exitCode: 0, invocation: (count) => invocation(count, 'pass') },
+    { name: `${name}/fail`, size, exitCode: exitCodeOfFailure, invocation: (count) => invocation(count, 'fail') },
   ];
 }

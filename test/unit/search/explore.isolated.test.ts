@@ -359,10 +359,10 @@ describe('a time limit', () => {
 describe('shrinking', () => {
   const plan = planOf({ a: 'protocol: newsfeed\nnetwork: { loss: 60% }' });
 
-  /** Each trial takes this much wall time. */
-  async function shrunkAtPace(trialMs: number, forMs?: number) {
+  /** Each candidate takes this much wall time. */
+  async function shrunkAtPace(candidateMs: number, forMs?: number) {
     const advance = stopWallTime();
-    const listener = { onShrinkRun: () => advance(trialMs) };
+    const listener = { onShrinkRun: () => advance(candidateMs) };
     return runExploration(plan, { seeds: 1, forMs, shrinkRuns: 200, listener });
   }
 

@@ -17,9 +17,9 @@ import {
   type ProcessDecision,
   packetName,
 } from '../../../simulator/random/index.ts';
+import type { RecordedRun } from './candidate-runner.ts';
 import { chosenLengthUs, isOfAdversary, recordedFaultsOf, recordedOperationsOf } from './edit.ts';
 import { type CaseElement, elementOf, operationName } from './elements.ts';
-import type { RecordedRun } from './trials.ts';
 
 /** Returns a function that says what an element does in this run. */
 export function describeElements(run: RecordedRun): (element: CaseElement) => string {

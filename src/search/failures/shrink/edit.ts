@@ -1,4 +1,4 @@
-/** Every change that shrinking tries is an `Edit`. A pass proposes edits, and one trial combines several of them. */
+/** Every change that shrinking tries is an `Edit`. A pass proposes edits, and one candidate combines several of them. */
 
 import { isLength } from '../../../scenario/faults/decisions.ts';
 import {

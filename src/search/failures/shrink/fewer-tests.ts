@@ -10,14 +10,14 @@ import { scopeOf } from '../../../judge/known.ts';
 import type { Case } from '../../../scenario/index.ts';
 import type { PreparedScenario } from '../../load/prepare.ts';
 import { type Failure, failureOfRun } from '../failure.ts';
+import type { CandidateRunner, FailingRun, RecordedRun } from './candidate-runner.ts';
 import { isSimpler } from './measure.ts';
-import type { FailingRun, RecordedRun, Trials } from './trials.ts';
 
 /** Returns undefined if the run has no other tests, or if the finding needs them all. */
 export function withFewerTests(
   prepared: PreparedScenario,
   { finding: violation, case: given, toolVersion, digest, sharedRunDigest = digest }: Failure,
-  trials: Trials,
+  runner: CandidateRunner,
 ): { readonly run: FailingRun; readonly failure: Failure } | undefined {
   // The file forgets the shared run, so the line that `tutti accept` writes for this run must accept that one too.
   const failsInSameTest = (_: RecordedRun, finding: Finding) =>
@@ -25,7 +25,7 @@ export function withFewerTests(
   for (const tests of selectionsOf(given.tests, violation.test)) {
     const shorter = { ...given, tests };
     assert(isSimpler(prepared, shorter, given), 'a case with fewer tests is simpler');
-    const run = trials.reproduceAsGiven({ case: shorter }, failsInSameTest);
+    const run = runner.reproduceAsGiven({ case: shorter }, failsInSameTest);
     if (run === undefined) continue;
     const failure = failureOfRun(prepared, shorter, toolVersion, run, run.violation);
     const origin = sharedRunDigest !== undefined && { sharedRunDigest };

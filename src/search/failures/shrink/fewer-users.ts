@@ -7,9 +7,9 @@
 import { assert } from '../../../base/assert.ts';
 import type { System } from '../../../run/index.ts';
 import { type Case, clientInstancesOf } from '../../../scenario/index.ts';
+import type { CandidateRunner, FailingRun } from './candidate-runner.ts';
 import { isSimpler } from './measure.ts';
 import { sizesOf, withFirstClients } from './sizes.ts';
-import type { FailingRun, Trials } from './trials.ts';
 
 /** The bisection stops when its interval is at most this fraction of the number of users. */
 const precision = 1 / 200;
@@ -17,17 +17,17 @@ const precision = 1 / 200;
 /**
  * Yields failing runs with fewer and fewer users. Yields nothing without virtual users, or if no smaller number fails.
  */
-export function* runsWithFewerUsers(system: System, given: Case, trials: Trials): Generator<FailingRun> {
+export function* runsWithFewerUsers(system: System, given: Case, runner: CandidateRunner): Generator<FailingRun> {
   const { programs } = system.scenario;
   if (programs === undefined) return;
   const instances = clientInstancesOf(programs);
   let passes = instances - 1;
   let fails = sizesOf(system, given).clients;
-  while (fails - passes > Math.max(1, fails * precision) && !trials.hasUsed(1)) {
+  while (fails - passes > Math.max(1, fails * precision) && !runner.hasUsed(1)) {
     const clients = passes < instances ? instances : Math.min(2 * passes, Math.floor((passes + fails) / 2));
     const fewer = withFirstClients(system, clients)(given);
     assert(isSimpler(system, fewer, given), 'a case with fewer users is simpler');
-    const run = trials.reproduce({ case: fewer });
+    const run = runner.reproduce({ case: fewer });
     if (run === undefined) passes = clients;
     else fails = clients;
     if (run !== undefined) yield run;

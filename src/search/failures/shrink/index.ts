@@ -10,6 +10,7 @@ import type { Case } from '../../../scenario/index.ts';
 import type { PreparedScenario } from '../../load/prepare.ts';
 import { type ExplainedFailure, type Failure, lastEventOf, withNeedsOf } from '../failure.ts';
 import { withRoomsInCase } from '../migration.ts';
+import { type CandidateLimits, CandidateRunner, type FailingRun } from './candidate-runner.ts';
 import { withFewerTests } from './fewer-tests.ts';
 import { runsWithFewerUsers } from './fewer-users.ts';
 import { isSimpler } from './measure.ts';
@@ -19,7 +20,6 @@ import { withShorterWorkload } from './shorter-workload.ts';
 import { Shrinker } from './shrinker.ts';
 import { smallClusters } from './smaller-cluster.ts';
 import { withSmallerWorld } from './smaller-world.ts';
-import { type FailingRun, type TrialLimits, Trials } from './trials.ts';
 
 export type { ShrinkProgress };
 
@@ -30,7 +30,7 @@ export interface ShrinkOptions {
   readonly progress?: ((input: ShrinkProgress) => void) | undefined;
 }
 
-interface ShrinkSettings extends ShrinkOptions, TrialLimits {
+interface ShrinkSettings extends ShrinkOptions, CandidateLimits {
   /** Called for each failure with fewer tests, a smaller world or a shorter workload. Those come first, and list no elements yet. */
   readonly onShorter?: ((failure: Failure) => void) | undefined;
 }
@@ -47,7 +47,7 @@ export function shrink(system: PreparedScenario, failure: Failure, settings: Shr
 export type ShrinkResult = Pick<ExplainedFailure, 'failure'> & Partial<ExplainedFailure>;
 
 /**
- * Like `shrink`, but also returns a report from the trace of the last trial. `describeFailures` adds states and source
+ * Like `shrink`, but also returns a report from the trace of the last candidate. `describeFailures` adds states and source
  * lines. Undefined if no run failed in the same way.
  */
 export function shrinkAndExplain(
@@ -64,51 +64,56 @@ export function shrinkAndExplain(
 
 function shrinkRun(system: PreparedScenario, stored: Failure, settings: ShrinkSettings) {
   const given = withRoomsInCase(stored, system);
-  const trials = new Trials(system, given, settings);
-  const started = start(system, given, trials, settings);
+  const runner = new CandidateRunner(system, given, settings);
+  const started = start(system, given, runner, settings);
   if (started === undefined) return undefined;
   const { shrinker, results } = started;
   if (shrinker === undefined) return results.final();
   const rules = (given.attack ?? given.case).faults;
-  for (const attack of shorterAttacks(shrinker.best, rules, trials))
-    shrinker.consider(trials.reproduce({ case: attack }));
+  for (const attack of shorterAttacks(shrinker.best, rules, runner))
+    shrinker.consider(runner.reproduce({ case: attack }));
   const isMinimal = shrinker.run();
   results.finish(shrinker, isMinimal);
   if (endsAtRealLimit(given.finding)) {
     const { handlerMs } = given.case.limits;
     results.repeat((saved) =>
-      new Trials(system, given, settings).reproduce({ case: withHandlerLimit(saved, handlerMs) }),
+      new CandidateRunner(system, given, settings).reproduce({ case: withHandlerLimit(saved, handlerMs) }),
     );
   }
   return results.final();
 }
 
-/** The time limit of a handler while a failure with an endless handler is shrunk. Each of its trials takes this long. */
+/** The time limit of a handler while a failure with an endless handler is shrunk. Each of its candidates takes this long. */
 const shortHandlerMs = 400;
 
 /**
  * Finds the first run, with as few tests and clients as possible. Returns undefined if the failure does not occur, and
  * no shrinker if it does not occur with recorded steps.
  */
-function start(system: PreparedScenario, given: Failure, trials: Trials, { progress, onShorter }: ShrinkSettings) {
+function start(
+  system: PreparedScenario,
+  given: Failure,
+  runner: CandidateRunner,
+  { progress, onShorter }: ShrinkSettings,
+) {
   const isEndless = endsAtRealLimit(given.finding);
-  const fewer = isEndless ? undefined : withFewerTests(system, given, trials);
+  const fewer = isEndless ? undefined : withFewerTests(system, given, runner);
   if (fewer !== undefined) onShorter?.(fewer.failure);
   const bisected = () =>
-    withShorterWorkload(system, withSmallerWorld(system, given, trials, onShorter), trials, onShorter);
+    withShorterWorkload(system, withSmallerWorld(system, given, runner, onShorter), runner, onShorter);
   const failure = fewer?.failure ?? (isEndless ? given : bisected());
   const { handlerMs } = failure.case.limits;
   const whole = isEndless ? withHandlerLimit(failure.case, Math.min(handlerMs, shortHandlerMs)) : failure.case;
-  const results = new Results(system, failure, trials, progress);
+  const results = new Results(system, failure, runner, progress);
   let first: FailingRun | undefined;
-  for (first of runsOfFewerClients(system, whole, lastEventOf(failure), trials)) results.add(first);
+  for (first of runsOfFewerClients(system, whole, lastEventOf(failure), runner)) results.add(first);
   if (first === undefined) {
-    const found = fewer?.run ?? trials.reproduceAsGiven({ case: whole });
+    const found = fewer?.run ?? runner.reproduceAsGiven({ case: whole });
     if (found === undefined) return failure.case === given.case ? undefined : { results, shrinker: undefined };
     results.startAt(found);
-    first = trials.asRecorded(found);
+    first = runner.asRecorded(found);
   }
-  return { results, shrinker: first && new Shrinker(first, trials, (simpler) => results.add(simpler)) };
+  return { results, shrinker: first && new Shrinker(first, runner, (simpler) => results.add(simpler)) };
 }
 
 /** A run with more events than this takes most of a minute. */
@@ -118,14 +123,19 @@ const hugeRunEvents = 200_000;
  * The cost of every later run grows with the number of clients. Most failures of a huge cluster need few of them, so small
  * clusters are tried first, for at most as many events as the whole one has.
  */
-function* runsOfFewerClients(system: System, whole: Case, events: number, trials: Trials): Generator<FailingRun> {
+function* runsOfFewerClients(
+  system: System,
+  whole: Case,
+  events: number,
+  runner: CandidateRunner,
+): Generator<FailingRun> {
   if (system.scenario.programs?.some(({ users }) => users !== undefined)) {
-    return yield* runsWithFewerUsers(system, whole, trials);
+    return yield* runsWithFewerUsers(system, whole, runner);
   }
   for (const small of events > hugeRunEvents ? smallClusters(system, whole) : []) {
-    if (trials.events > events || trials.hasUsed(0.5)) return;
+    if (runner.events > events || runner.hasUsed(0.5)) return;
     assert(isSimpler(system, small, whole), 'a smaller cluster is simpler');
-    const run = trials.reproduce({ case: small });
+    const run = runner.reproduce({ case: small });
     if (run !== undefined) return yield run;
   }
 }

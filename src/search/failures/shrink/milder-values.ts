@@ -7,6 +7,7 @@ import { unusualCharacters } from '../../../run/workload/body.ts';
 import { lengthOf, withLength } from '../../../scenario/faults/action.ts';
 import { formatDuration, nameOfStep, type RecordedFault, type RecordedOperation } from '../../../scenario/index.ts';
 import { exactly } from '../../../scenario/values/units.ts';
+import type { FailingRun } from './candidate-runner.ts';
 import {
   awaitsTrigger,
   changeFaults,
@@ -18,7 +19,6 @@ import {
   withChosenLengths,
   withTime,
 } from './edit.ts';
-import type { FailingRun } from './trials.ts';
 
 const timesUs = [30e6, 300e6, 3_600e6, 86_400e6];
 const sizesBytes = [1_000, 10_000, 100_000, 1_000_000];

@@ -1,5 +1,5 @@
+import type { FailingRun } from './candidate-runner.ts';
 import type { Proposal } from './edit.ts';
-import type { FailingRun } from './trials.ts';
 
 /** `needed` names the parts that are known to make the failure disappear. */
 export type Pass = (run: FailingRun, needed: ReadonlySet<string>) => readonly Proposal[];

@@ -10,12 +10,12 @@ import { isAboutStuckRun, nodeNamerOf } from '../../../run/index.ts';
 import { nameOfStep, type RecordedFault, targetsOf } from '../../../scenario/index.ts';
 import { isObservation } from '../../../simulator/index.ts';
 import { type Decision, idOf, isPattern, patternOf } from '../../../simulator/random/index.ts';
+import type { FailingRun } from './candidate-runner.ts';
 import { afterDeparture, messagesOf, withSameDepartures } from './departures.ts';
 import { awaitsTrigger, changeFaults, type Edit, type Proposal, propose, recordedFaultsOf, withTime } from './edit.ts';
 import { type CaseElement, isChoice, withoutElements } from './elements.ts';
 import type { Removable } from './next-removal.ts';
 import type { Pass } from './pass.ts';
-import type { FailingRun } from './trials.ts';
 
 /**
  * The prior probability that the failure needs an element is `nearest / n ** decay`, where n ranks similar elements by
@@ -81,7 +81,7 @@ function removals(run: FailingRun, elements: readonly CaseElement[], needed: Rea
   for (const members of groupBy(elements.filter(isDecision), ({ category }) => category)) {
     const name = members[0].category;
     // Use the square root of the members' total weight. With the full weight, a large category would look so rewarding
-    // that every trial would try to remove it.
+    // that every candidate would try to remove it.
     const weight = Math.sqrt(faultWeight * weightOf(members));
     if (needed.has(name)) singles = singles.concat(members);
     else groups.push({ name, weight, prior: groupPrior });

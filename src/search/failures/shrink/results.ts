@@ -11,10 +11,10 @@ import {
   failureOfRun,
   type RunRecord,
 } from '../failure.ts';
+import type { CandidateRunner, FailingRun } from './candidate-runner.ts';
 import { describeElements } from './describe-elements.ts';
 import { type CaseElement, elementsOf, exactTiming, isChoice } from './elements.ts';
 import type { Shrinker } from './shrinker.ts';
-import type { FailingRun, Trials } from './trials.ts';
 
 /** A saved case lists at most this many steps and pins, or as many as the given case. Each takes about 200 bytes. */
 export const maxListed = 1_000;
@@ -39,7 +39,7 @@ interface SavableRun {
 export class Results {
   readonly #system: PreparedScenario;
   readonly #given: Failure;
-  readonly #trials: Pick<Trials, 'runs'>;
+  readonly #runner: Pick<CandidateRunner, 'runs'>;
   readonly #onProgress: ((progress: ShrinkProgress) => void) | undefined;
   #sizeBeforeShrinking: number | undefined;
   /** Undefined until a simpler case fits into a file. */
@@ -49,12 +49,12 @@ export class Results {
   constructor(
     system: PreparedScenario,
     given: Failure,
-    trials: Pick<Trials, 'runs'>,
+    runner: Pick<CandidateRunner, 'runs'>,
     onProgress: ((progress: ShrinkProgress) => void) | undefined,
   ) {
     this.#system = system;
     this.#given = given;
-    this.#trials = trials;
+    this.#runner = runner;
     this.#onProgress = onProgress;
     this.#sizeBeforeShrinking = given.counterexample?.sizeBeforeShrinking;
   }
@@ -74,7 +74,7 @@ export class Results {
       elements: reportedElementsOf(run.elements).length,
       choices: run.elements.filter(isChoice).length,
       events: run.result.events,
-      runs: this.#trials.runs,
+      runs: this.#runner.runs,
       failure: () => this.#failureOf(saved),
     });
   }
@@ -111,7 +111,7 @@ export class Results {
     const needs = saved === this.#latest ? this.#needs : {};
     return shrunkFailureOf(this.#system, saved, this.#given, {
       sizeBeforeShrinking,
-      runs: this.#trials.runs,
+      runs: this.#runner.runs,
       ...needs,
     });
   }

@@ -6,10 +6,10 @@
 import { type Case, type FaultStep, nameOfStep } from '../../../scenario/index.ts';
 import { faultName, RandomStream } from '../../../simulator/random/index.ts';
 import { attackEditsOf, timedFaultsOf } from './attack-edits.ts';
+import type { CandidateRunner, FailingRun, RunWithViolation } from './candidate-runner.ts';
 import { withoutPacketFaults } from './defaults.ts';
 import { type Edit, isOfAdversary, recordedFaultsOf, recordedOperationsOf, withTimingOf } from './edit.ts';
 import { sizeOf } from './measure.ts';
-import type { FailingRun, RunWithViolation, Trials } from './trials.ts';
 
 /** The search leaves this many faults to the passes that follow. */
 const fewFaults = 4;
@@ -20,18 +20,22 @@ const missesPerFault = 50;
 /** The search may use this share of the runs and events. */
 const maxShare = 0.75;
 
-/** A trial may have its finding this many timeouts later than expected. */
+/** A candidate may have its finding this many timeouts later than expected. */
 const lateTimeouts = 3;
 
 /** An attack is recorded, and so can be saved, once it has at most this share of the last recorded attack's size. */
 const shareToRecord = 0.8;
 
 /** Yields failing cases with ever shorter attacks. `rules` are the faults that the adversary was allowed. */
-export function* shorterAttacks(first: FailingRun, rules: readonly FaultStep[], trials: Trials): Generator<Case> {
+export function* shorterAttacks(
+  first: FailingRun,
+  rules: readonly FaultStep[],
+  runner: CandidateRunner,
+): Generator<Case> {
   if (!recordedFaultsOf(first.case).some(isOfAdversary)) return;
   let size = Number.POSITIVE_INFINITY;
   let skipped: Case | undefined;
-  for (const attack of walk(first, rules, trials)) {
+  for (const attack of walk(first, rules, runner)) {
     skipped = sizeOf(attack) > shareToRecord * size ? attack : undefined;
     if (skipped !== undefined) continue;
     size = sizeOf(attack);
@@ -40,22 +44,22 @@ export function* shorterAttacks(first: FailingRun, rules: readonly FaultStep[], 
   if (skipped !== undefined) yield skipped;
 }
 
-function* walk(first: FailingRun, rules: readonly FaultStep[], trials: Trials): Generator<Case> {
+function* walk(first: FailingRun, rules: readonly FaultStep[], runner: CandidateRunner): Generator<Case> {
   const random = RandomStream.ofSeed(first.result.digest);
   const nodes = first.details.nodeNames.filter((name) => name !== undefined);
   // A run with a seed is cheaper than one with pins.
   let current = attackOf(first.seededCase, first);
   // Some findings are only detected at the end of the run, long after their time.
-  const canStopEarly = trials.reproduceUnrecorded(current.case, stopUsOf(current.case, current)) !== undefined;
+  const canStopEarly = runner.reproduceUnrecorded(current.case, stopUsOf(current.case, current)) !== undefined;
   const moves = attackEditsOf({ rules, nodes }, random).map((edit) => ({ edit, count: 1 }));
   let move = random.oneOf(moves);
   let misses = 0;
   const isPromising = () => current.faults > fewFaults && misses < missesPerFault * current.faults;
-  while (isPromising() && !trials.hasUsed(maxShare)) {
+  while (isPromising() && !runner.hasUsed(maxShare)) {
     const edited = applyMove(current.case, move);
     // Another timing alone is no progress.
     const candidate = edited === current.case ? edited : withAnyTiming(edited, random);
-    const run = trials.reproduceUnrecorded(candidate, canStopEarly ? stopUsOf(candidate, current) : undefined);
+    const run = runner.reproduceUnrecorded(candidate, canStopEarly ? stopUsOf(candidate, current) : undefined);
     const attack = run && attackOf(candidate, run);
     if (attack !== undefined && sizeOf(attack.case) < sizeOf(current.case)) {
       move.count *= 2;
@@ -71,7 +75,7 @@ function* walk(first: FailingRun, rules: readonly FaultStep[], trials: Trials): 
   }
 }
 
-/** A trial applies one edit `count` times. The count grows while the edit succeeds. */
+/** A candidate applies one edit `count` times. The count grows while the edit succeeds. */
 interface Move {
   readonly edit: Edit;
   count: number;
@@ -102,7 +106,7 @@ function attackOf(planned: Case, { violation, details }: RunWithViolation): Fail
   return { case: performed, faults: timedFaultsOf(performed).length, findingUs: violation.atUs };
 }
 
-/** The time at which a trial ends. An edit that cuts out time moves the finding as far as the heal. */
+/** The time at which a candidate ends. An edit that cuts out time moves the finding as far as the heal. */
 function stopUsOf(candidate: Case, { case: before, findingUs }: FailingAttack): number {
   const cutUs = (before.healAtUs ?? 0) - (candidate.healAtUs ?? 0);
   return Math.max(0, findingUs - cutUs) + lateTimeouts * before.adversary.timeoutUs;

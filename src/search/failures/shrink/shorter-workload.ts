@@ -6,10 +6,10 @@
 
 import type { PreparedScenario } from '../../load/prepare.ts';
 import { type Failure, failureOfRun } from '../failure.ts';
+import type { CandidateRunner } from './candidate-runner.ts';
 import { maxListed } from './results.ts';
-import type { Trials } from './trials.ts';
 
-/** Each trial costs nearly a whole run, so the bisection ends when less than this share of the messages is in doubt. */
+/** Each candidate costs nearly a whole run, so the bisection ends when less than this share of the messages is in doubt. */
 const precision = 1 / 16;
 
 /** The later passes get the rest of the budget. */
@@ -19,7 +19,7 @@ const shareOfBudget = 0.5;
 export function withShorterWorkload(
   system: PreparedScenario,
   given: Failure,
-  trials: Trials,
+  runner: CandidateRunner,
   onShorter?: (failure: Failure) => void,
 ): Failure {
   const { toolVersion, digest, sharedRunDigest = digest } = given;
@@ -27,10 +27,10 @@ export function withShorterWorkload(
   let failure = given;
   let count = given.case.workload.broadcasts;
   let notFailing = 0;
-  while (count > maxListed && count - notFailing > count * precision && !trials.hasUsed(shareOfBudget)) {
+  while (count > maxListed && count - notFailing > count * precision && !runner.hasUsed(shareOfBudget)) {
     const broadcasts = Math.floor((notFailing + count) / 2);
     const shorter = { ...given.case, workload: { ...given.case.workload, broadcasts } };
-    const run = trials.reproduceUnrecorded(shorter, undefined);
+    const run = runner.reproduceUnrecorded(shorter, undefined);
     if (run === undefined) {
       notFailing = broadcasts;
       continue;

@@ -1,11 +1,12 @@
 /**
- * The shrinker's main loop. Each pass proposes edits of the simplest failing case, and each trial run combines the edits
- * with the greatest expected gain. If a trial no longer fails, its edits are less likely to be chosen again.
+ * The shrinker's main loop. Each pass proposes edits of the simplest failing case, and each candidate combines the edits
+ * with the greatest expected gain. If a candidate no longer fails, its edits are less likely to be chosen again.
  */
 import { isDeepStrictEqual } from 'node:util';
 import { assert } from '../../../base/assert.ts';
 import type { Needs } from '../../../run/evidence.ts';
 import { type Case, isRecordedFault, isRecordedOperation } from '../../../scenario/index.ts';
+import type { CandidateRunner, FailingRun, ShrinkCandidate } from './candidate-runner.ts';
 import { withoutHolds, withoutSkew } from './defaults.ts';
 import { combined, type Edit, recordedFaultsOf, withTimingOf } from './edit.ts';
 import { isChoice, withoutElements } from './elements.ts';
@@ -16,27 +17,26 @@ import type { Pass } from './pass.ts';
 import { removal, removeChoices, removeElements } from './removals.ts';
 import { simplifyDetails } from './simpler-details.ts';
 import { reduceCluster, resetSettings } from './smaller-cluster.ts';
-import type { FailingRun, ShrinkCandidate, Trials } from './trials.ts';
 
-/** A pass ends after this many trials in a row that remove nothing. */
+/** A pass ends after this many candidates in a row that remove nothing. */
 const maxMisses = 30;
 
-/** A new seed is tried each time that this many more trials in a row have removed nothing. */
+/** A new seed is tried each time that this many more candidates in a row have removed nothing. */
 const missesPerSeed = 2;
 
-/** The final passes take about one trial per element, so they run only if at most this many elements are left. */
+/** The final passes take about one candidate per element, so they run only if at most this many elements are left. */
 const fewElements = 64;
 
 export class Shrinker {
   #best: FailingRun;
-  readonly #trials: Trials;
+  readonly #runner: CandidateRunner;
   readonly #onImprovement: (simpler: FailingRun) => void;
   #seeds = 0;
   #sizeThatNeedsTiming = Number.POSITIVE_INFINITY;
 
-  constructor(first: FailingRun, trials: Trials, onImprovement: (simpler: FailingRun) => void) {
+  constructor(first: FailingRun, runner: CandidateRunner, onImprovement: (simpler: FailingRun) => void) {
     this.#best = first;
-    this.#trials = trials;
+    this.#runner = runner;
     this.#onImprovement = onImprovement;
   }
 
@@ -68,13 +68,13 @@ export class Shrinker {
       if (isSmall) this.#reduce(simplifyDetails);
       mayGainMore = isSmall ? this.#removeOneElement() || this.#lowerValues() : this.#best !== before;
     }
-    this.#trials.beyondBudget(() => this.#removeSuspects());
+    this.#runner.beyondBudget(() => this.#removeSuspects());
     return this.#best.elements.every(({ name }) => this.verdictWithout(name) !== undefined);
   }
 
   /** How the simplest run ends without this element. Undefined if that was not tried. */
   verdictWithout(name: string): string | undefined {
-    return this.#trials.verdict(this.#without(name));
+    return this.#runner.verdict(this.#without(name));
   }
 
   /**
@@ -82,7 +82,7 @@ export class Shrinker {
    * cut to 1000 bytes, but not 10000, it needs `a text above 1000 bytes`.
    */
   neededValues(): readonly string[] {
-    const passes = (edit: Edit) => this.#trials.verdict(this.#candidateOf(edit)) === 'passed';
+    const passes = (edit: Edit) => this.#runner.verdict(this.#candidateOf(edit)) === 'passed';
     return this.#milderValues.flatMap(
       (valuesOf) => valuesOf(this.#best).findLast(({ edit }) => passes(edit))?.value ?? [],
     );
@@ -91,7 +91,7 @@ export class Shrinker {
   /** Undefined if no run has shown that the simplest case needs its holds, or the skew of its clocks. */
   needs(): Needs | undefined {
     const { case: best } = this.#best;
-    const passes = (edit: Edit) => this.#trials.verdict({ case: edit(best) }) === 'passed';
+    const passes = (edit: Edit) => this.#runner.verdict({ case: edit(best) }) === 'passed';
     const needs: Needs = {
       ...(passes(withoutHolds) && { holds: true }),
       ...(passes(withoutSkew) && { skewUs: best.clocks.skewUs }),
@@ -103,7 +103,7 @@ export class Shrinker {
   #removeSuspects(): void {
     const isNeedless = (edit: Edit) => {
       const edited = edit(this.#best.case);
-      return !isDeepStrictEqual(edited, this.#best.case) && this.consider(this.#trials.reproduce({ case: edited }));
+      return !isDeepStrictEqual(edited, this.#best.case) && this.consider(this.#runner.reproduce({ case: edited }));
     };
     if (isNeedless(withoutHolds) || isNeedless(withoutSkew)) this.#removeSuspects();
   }
@@ -111,7 +111,7 @@ export class Shrinker {
   #reduce(pass: Pass): void {
     let failed: FailedRemoval[] = [];
     const applied = new Set<string>();
-    for (let misses = 0; misses < maxMisses && !this.#trials.isOver;) {
+    for (let misses = 0; misses < maxMisses && !this.#runner.isOver;) {
       const suspects = failed.map((names) => [...names].filter((name) => !applied.has(name)));
       const needed = new Set(suspects.flatMap((names) => (names.length === 1 ? names : [])));
       // A set of edits that made the failure disappear says nothing more if one of these edits does so on its own.
@@ -179,10 +179,10 @@ export class Shrinker {
   }
 
   /**
-   * Tries to remove each element alone. Earlier trials used a larger run, so they do not prove that it is still needed.
+   * Tries to remove each element alone. Earlier candidates used a larger run, so they do not prove that it is still needed.
    */
   #removeOneElement(): boolean {
-    return this.#best.elements.some(({ name }) => this.consider(this.#trials.reproduce(this.#without(name))));
+    return this.#best.elements.some(({ name }) => this.consider(this.#runner.reproduce(this.#without(name))));
   }
 
   #without(name: string): ShrinkCandidate {
@@ -190,7 +190,7 @@ export class Shrinker {
   }
 
   #runWith(edit: Edit): FailingRun | undefined {
-    return this.#trials.reproduce(this.#candidateOf(edit));
+    return this.#runner.reproduce(this.#candidateOf(edit));
   }
 
   /** The remaining elements keep their timing, because most bugs are races. */

@@ -19,6 +19,7 @@ import {
   type RecordedOperation,
 } from '../../../scenario/index.ts';
 import { faultName, idOf, isPattern, type Override, patternOf } from '../../../simulator/random/index.ts';
+import type { FailingRun } from './candidate-runner.ts';
 import {
   changeFaults,
   changeOperations,
@@ -32,7 +33,6 @@ import {
 } from './edit.ts';
 import { elementOf } from './elements.ts';
 import type { Pass } from './pass.ts';
-import type { FailingRun } from './trials.ts';
 
 const detailPrior = 0.15;
 

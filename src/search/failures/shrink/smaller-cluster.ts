@@ -2,12 +2,12 @@
 
 import { nodesOf, type System, scenarioOfRun, topologyOf } from '../../../run/index.ts';
 import type { Case } from '../../../scenario/index.ts';
+import type { FailingRun } from './candidate-runner.ts';
 import { resetsOf } from './defaults.ts';
 import { type Edit, type Proposal, propose, recordedOperationsOf } from './edit.ts';
 import { isSimpler } from './measure.ts';
 import type { Pass } from './pass.ts';
 import { differing, sizesOf, withAtMost, withFirstClients, withOnlyRooms, withTierOfAtMost } from './sizes.ts';
-import type { FailingRun } from './trials.ts';
 
 /**
  * The prior probabilities that the failure needs a given part of the cluster (`partPrior`), or a value that no step

@@ -12,8 +12,8 @@ import { parseLargeSeed } from '../../plan/index.ts';
 import { changesSinceRecording } from '../changes.ts';
 import { type Failure, failureOfRun } from '../failure.ts';
 import { variationOf } from '../variations.ts';
+import type { CandidateRunner } from './candidate-runner.ts';
 import { withoutPacketFaults } from './defaults.ts';
-import type { Trials } from './trials.ts';
 
 /** A rare race also passes at some counts. So the highest count that has passed gets this many other seeds. */
 const otherSeeds = 2;
@@ -25,14 +25,14 @@ const shareOfBudget = 0.5;
 export function withSmallerWorld(
   system: PreparedScenario,
   given: Failure,
-  trials: Trials,
+  runner: CandidateRunner,
   onShorter?: (failure: Failure) => void,
 ): Failure {
   const rung = parseLargeSeed(given.case.seed ?? '')?.rung;
   if (rung === undefined || given.case.tests.length === 0 || system.scenario.chaos === undefined) return given;
   const { bisection } = given;
   if (bisection?.passesWith !== undefined && changesSinceRecording(given, system).changed === 'nothing') return given;
-  const world = new FailingWorld(system, given, bisection?.failsWith ?? rung.count, trials, (failure, failsWith) =>
+  const world = new FailingWorld(system, given, bisection?.failsWith ?? rung.count, runner, (failure, failsWith) =>
     onShorter?.({ ...failure, bisection: { size: rung.size, failsWith } }),
   );
   if (bisection === undefined) world.removeFaults();
@@ -49,14 +49,20 @@ class FailingWorld {
   failure: Failure;
   count: number;
   readonly #system: PreparedScenario;
-  readonly #trials: Trials;
+  readonly #runner: CandidateRunner;
   readonly #onAdopted: OnAdopted;
 
-  constructor(system: PreparedScenario, failure: Failure, count: number, trials: Trials, onAdopted: OnAdopted) {
+  constructor(
+    system: PreparedScenario,
+    failure: Failure,
+    count: number,
+    runner: CandidateRunner,
+    onAdopted: OnAdopted,
+  ) {
     this.failure = failure;
     this.count = count;
     this.#system = system;
-    this.#trials = trials;
+    this.#runner = runner;
     this.#onAdopted = onAdopted;
   }
 
@@ -72,7 +78,7 @@ class FailingWorld {
   /** Lowers `count` as far as the world fails. Returns the count below it, if that has passed with each seed. */
   bisect(): number | undefined {
     let notFailing = 0;
-    while (notFailing + 1 < this.count && !this.#trials.hasUsed(shareOfBudget)) {
+    while (notFailing + 1 < this.count && !this.#runner.hasUsed(shareOfBudget)) {
       const middle = Math.floor((notFailing + this.count) / 2);
       const smaller = this.#resized(middle);
       if (smaller === undefined || !this.#adoptIfFailing(smaller, middle)) notFailing = middle;
@@ -81,7 +87,7 @@ class FailingWorld {
     if (below === undefined) return undefined;
     const others = Array.from({ length: otherSeeds }, (_, nth) => variationOf(below, nth + 1));
     if (others.some((other) => this.#adoptIfFailing(other, notFailing))) return this.bisect();
-    const hasPassed = [below, ...others].every((each) => this.#trials.verdict({ case: each }) === 'passed');
+    const hasPassed = [below, ...others].every((each) => this.#runner.verdict({ case: each }) === 'passed');
     return hasPassed ? notFailing : undefined;
   }
 
@@ -90,7 +96,7 @@ class FailingWorld {
   }
 
   #adoptIfFailing(candidate: Case, count: number): boolean {
-    const run = this.#trials.reproduceUnrecorded(candidate, undefined);
+    const run = this.#runner.reproduceUnrecorded(candidate, undefined);
     if (run === undefined) return false;
     const { toolVersion, digest, sharedRunDigest = digest } = this.failure;
     const origin = sharedRunDigest !== undefined && { sharedRunDigest };

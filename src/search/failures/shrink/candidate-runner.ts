@@ -10,7 +10,7 @@ import { describeKey } from '../../../checker/index.ts';
 import { type FindingKey, includesKey, isSameKey } from '../../../contract/finding-key.ts';
 import type { MessageId } from '../../../contract/index.ts';
 import { excludes, isInScope, scopeOfWaiver } from '../../../judge/entry.ts';
-import { covers, type Finding, findingsToReport, judgeTrial, keysOf, nameOfEntry } from '../../../judge/index.ts';
+import { covers, type Finding, findingsToReport, judgeCandidate, keysOf, nameOfEntry } from '../../../judge/index.ts';
 import {
   decisionsOf,
   type FinishedRun,
@@ -76,25 +76,25 @@ export interface FailingRun extends RecordedRun, RunWithViolation {
   readonly departures: Departures;
 }
 
-export interface TrialLimits {
+export interface CandidateLimits {
   /** The maximum number of runs. Default: 2,000. */
   readonly runs?: number | undefined;
-  /** No trial begins once the trials have had this simulated cost. */
+  /** No candidate begins once the candidates have had this simulated cost. */
   readonly budgetUs?: number | undefined;
-  /** Discards the trial in progress and ends shrinking. */
+  /** Discards the candidate in progress and ends shrinking. */
   readonly deadline?: Deadline | undefined;
   /** Called periodically during every run, with the number of runs so far. An exception ends shrinking. */
   readonly onRunProgress?: ((runs: number) => void) | undefined;
-  /** Called after each trial, with its simulated cost. */
+  /** Called after each candidate, with its simulated cost. */
   readonly onRunEnd?: ((costUs: number) => void) | undefined;
 }
 
 const defaultRuns = 2_000;
 
-/** A trial is limited to twice the events of the latest failing run, plus this many. */
+/** A candidate is limited to twice the events of the latest failing run, plus this many. */
 const extraEvents = 20_000;
 
-/** The event budget of all trials together, as a multiple of the first trial's event limit. */
+/** The event budget of all candidates together, as a multiple of the first candidate's event limit. */
 const fullRuns = 50;
 
 /** The cost of an event in a run that records nothing, relative to a recorded run. */
@@ -116,17 +116,17 @@ interface Original {
   readonly isAboutProbes: boolean;
 }
 
-export class Trials {
+export class CandidateRunner {
   runs = 0;
   /** The total number of events in all runs, weighted by `unrecordedCost`. */
   events = 0;
   #costUs = 0;
   readonly #system: System;
-  #limits: TrialLimits;
+  #limits: CandidateLimits;
   readonly #found: Finding;
   readonly #otherKeys: readonly FindingKey[];
   readonly #maxTotalEvents: number;
-  /** If the original run was cut off, no trial goes further. */
+  /** If the original run was cut off, no candidate goes further. */
   readonly #cutOffEvent: number | undefined;
   /** The length of the latest failing run. */
   #latestEvents: number;
@@ -138,7 +138,7 @@ export class Trials {
   /** For each cluster configuration, the keys of the findings that it has even without faults and operations. */
   readonly #faultFree = new Map<string, readonly FindingKey[]>();
 
-  constructor(system: System, failure: Failure, limits: TrialLimits) {
+  constructor(system: System, failure: Failure, limits: CandidateLimits) {
     this.#system = system;
     this.#limits = limits;
     this.#found = failure.finding;
@@ -163,7 +163,7 @@ export class Trials {
     return this.#hasSpent(share) || this.runs >= share * runs || this.events >= share * this.#maxTotalEvents;
   }
 
-  /** The trials of `action` may exceed the budget of simulated cost, but not the number of runs or the deadline. */
+  /** The candidates of `action` may exceed the budget of simulated cost, but not the number of runs or the deadline. */
   beyondBudget(action: () => void): void {
     const limits = this.#limits;
     this.#limits = { ...limits, budgetUs: undefined };
@@ -262,13 +262,13 @@ export class Trials {
     if (withKey.some((each) => this.#isAcceptedApart(each))) return `${describeKey(key)}, but as a known finding`;
     if (withKey.some((each) => covers(each, this.#found))) return `${describeKey(key)}, but in another way`;
     if (withKey[0] !== undefined) return `still fails, as ${nameOfEntry(withKey[0])}`;
-    const judgement = judgeTrial(result, this.#otherKeys);
+    const judgement = judgeCandidate(result, this.#otherKeys);
     const [other] = findingsToReport(judgement);
     return other === undefined ? judgement.verdict : describeKey(other.key);
   }
 
   /**
-   * A trial's finding must cover the original, so that accepting the shrunk failure waives the original too. It must also
+   * A candidate's finding must cover the original, so that accepting the shrunk failure waives the original too. It must also
    * leave the same clients served, or one client that is stuck would shrink to a system that serves nobody.
    */
   #findCovering({ findings }: RunResult): Finding | undefined {
@@ -373,7 +373,7 @@ function recordRun({ case: given, alignedTo }: ShrinkCandidate, options: RunOpti
     keepsTrace: true,
     checkpoints: { every: 1 },
   });
-  // The event limit of the trial is no part of the failure.
+  // The event limit of the candidate is no part of the failure.
   const pinned = { ...decisionsOf(finished.details).case, limits: given.limits };
   const seeded = { ...pinned, seed: given.seed, pins: given.pins };
   // The pins of an aligned candidate have the ids of another run.

@@ -1,20 +1,20 @@
 import { expect, it } from 'vitest';
 import { caseOf } from '../../../../../src/scenario/index.ts';
 import { failureOf } from '../../../../../src/search/failures/failure.ts';
-import { Trials } from '../../../../../src/search/failures/shrink/trials.ts';
+import { CandidateRunner } from '../../../../../src/search/failures/shrink/candidate-runner.ts';
 import { Deadline } from '../../../../../src/search/load/deadline.ts';
 import { prepare } from '../../../../../src/search/load/prepare.ts';
 import { overrideOf } from '../../../../support/decisions.ts';
 import { failing, forgets } from '../../../../support/failures.ts';
 import { relay } from '../../../../support/fixtures/protocols/relay.ts';
 
-it('aborts a trial in progress, and keeps no verdict of it', () => {
+it('aborts a candidate in progress, and keeps no verdict of it', () => {
   const { prepared, failure } = failing(forgets, '1');
   const deadline = new Deadline();
-  const trials = new Trials(prepared, failure, { deadline, onRunProgress: () => deadline.interrupt() });
+  const runner = new CandidateRunner(prepared, failure, { deadline, onRunProgress: () => deadline.interrupt() });
   const other = { case: caseOf(prepared.scenario, '2') };
-  expect(trials.reproduce(other)).toBeUndefined();
-  expect([trials.runs, trials.verdict(other)]).toEqual([0, undefined]);
+  expect(runner.reproduce(other)).toBeUndefined();
+  expect([runner.runs, runner.verdict(other)]).toEqual([0, undefined]);
 });
 
 it('says that a candidate runs too long if the event limit of the shrinker ends it', () => {
@@ -31,20 +31,20 @@ it('says that a candidate runs too long if the event limit of the shrinker ends 
   if ('errors' in prepared) throw new Error(prepared.errors[0]?.message);
   const busy = { case: caseOf(prepared.scenario, '1') };
   const throwing = { ...busy.case, pins: [overrideOf('random s1/1 throws #1', 0)] };
-  const trials = new Trials(prepared, failureOf(prepared, throwing, 'tutti 0')!, { runs: 10 });
-  expect(trials.reproduce({ case: throwing })).toBeDefined();
-  expect(trials.reproduce(busy)).toBeUndefined();
-  expect(trials.verdict(busy)).toBe('runs too long');
+  const runner = new CandidateRunner(prepared, failureOf(prepared, throwing, 'tutti 0')!, { runs: 10 });
+  expect(runner.reproduce({ case: throwing })).toBeDefined();
+  expect(runner.reproduce(busy)).toBeUndefined();
+  expect(runner.verdict(busy)).toBe('runs too long');
 });
 
 it('rejects a candidate that has lost its last fault, and says that it still fails', () => {
   const { prepared, failure } = failing('newsfeed', '1');
-  const trials = new Trials(prepared, failure, {});
-  const { case: recorded } = trials.reproduce({ case: failure.case })!;
+  const runner = new CandidateRunner(prepared, failure, {});
+  const { case: recorded } = runner.reproduce({ case: failure.case })!;
   const pins = recorded.pins.filter(({ decision }) => 'what' in decision && decision.what === 'latency');
   const faultFree = { case: { ...recorded, pins, faults: [] } };
-  expect(trials.reproduce(faultFree)).toBeUndefined();
-  expect(trials.verdict(faultFree)).toBe('still fails, as out of order without a fault');
+  expect(runner.reproduce(faultFree)).toBeUndefined();
+  expect(runner.verdict(faultFree)).toBe('still fails, as out of order without a fault');
 });
 
 it('rejects a candidate that fails with another key, and names that finding', () => {
@@ -60,8 +60,8 @@ it('rejects a candidate that fails with another key, and names that finding', ()
   );
   if ('errors' in prepared) throw new Error(prepared.errors[0]?.message);
   const throwing = { ...caseOf(prepared.scenario, '1'), pins: [overrideOf('random s1/1 throws #1', 0)] };
-  const trials = new Trials(prepared, failureOf(prepared, throwing, 'tutti 0')!, {});
+  const runner = new CandidateRunner(prepared, failureOf(prepared, throwing, 'tutti 0')!, {});
   const other = { case: { ...throwing, pins: [overrideOf('random s1/1 repeats #1', 0)] } };
-  expect(trials.reproduce(other)).toBeUndefined();
-  expect(trials.verdict(other)).toBe('a message is duplicated');
+  expect(runner.reproduce(other)).toBeUndefined();
+  expect(runner.verdict(other)).toBe('a message is duplicated');
 });
