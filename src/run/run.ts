@@ -18,8 +18,8 @@ import { detailsOf, lacksSecondReceiver, type RunDetails } from './details.ts';
 import { type Execution, execute, isCutOff, isEarlyEnd } from './execution.ts';
 import { boundsOf } from './facts/bounds.ts';
 import { failedGroupsOf, mostFailedOf } from './facts/failed-groups.ts';
-import { finalReadsOf } from './facts/final-reads.ts';
 import { allowedExitsOf, findingsOf } from './facts/findings.ts';
+import { finalReadsOf } from './facts/read-coverage.ts';
 import { type RunCounts, skippedFaultWarnings, smallClusterWarnings, unmetExpectations } from './facts/unmet.ts';
 import type { RunOptions } from './options.ts';
 import { recordedAttackOf } from './recorded-case.ts';
@@ -144,7 +144,7 @@ function resultOf(options: RunOptions, execution: Execution): RunResult {
 function persistenceOf(found: Persistence, finalReads: FinalReads | null, { simulator }: Execution): Persistence {
   // Persistence is not tested if the history could not be read back, even if messages were delivered after a restart.
   if (found === 'tested' && finalReads?.isHistoryUnchecked) return 'untestable';
-  // If no peer could replay the history (`final-replay.ts`), no peer of this run needed an old message from a server.
+  // If no peer could replay the history (`peer-replay.ts`), no peer of this run needed an old message from a server.
   const hasPeers = hasServersBesidePeers(simulator.participants.map(({ spec }) => spec));
   return found === 'untestable' && hasPeers ? 'not-exercised' : found;
 }

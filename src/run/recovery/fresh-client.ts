@@ -8,7 +8,7 @@ import type { MessageId, NodeId, RoomId } from '../../contract/index.ts';
 import type { FinalReader } from '../../simulator/index.ts';
 import type { Steps } from '../steps.ts';
 import type { RecoveryContext } from './context.ts';
-import type { FinalRead } from './final-read.ts';
+import type { HistoryReader } from './history-reader.ts';
 import type { RecoveryWait } from './wait.ts';
 
 /** How long a client that does not handle `read` listens for duplicates, once it has the whole history. */
@@ -24,7 +24,7 @@ const askGap = { minUs: 1_000_000, share: 1 / 8 };
 const firstTimeoutUs = 4_000_000;
 
 export interface ReaderContext extends RecoveryContext {
-  readonly finalRead: FinalRead;
+  readonly historyReader: HistoryReader;
   readonly wait: RecoveryWait;
 }
 
@@ -118,10 +118,10 @@ export class FreshClient {
   }
 
   finish(): void {
-    const { simulator, finalRead } = this.#context;
+    const { simulator, historyReader } = this.#context;
     if (this.#isDone) return;
     this.#isDone = true;
-    if (!this.answersReads) for (const room of this.#rooms) finalRead.read(this.node, room);
+    if (!this.answersReads) for (const room of this.#rooms) historyReader.read(this.node, room);
     simulator.nodeControl.freeze(this.node);
   }
 
@@ -161,11 +161,11 @@ export class FreshClient {
   }
 
   #ask(room: RoomId): void {
-    const { simulator, finalRead } = this.#context;
+    const { simulator, historyReader } = this.#context;
     const { nowUs } = simulator;
     const asking = this.#asking.get(room) ?? firstAsking(nowUs + askGap.minUs);
     this.#asking.set(room, asking);
-    const from = finalRead.pendingPageOf(this.node, room);
+    const from = historyReader.pendingPageOf(this.node, room);
     const hasAnswered = from !== asking.from;
     asking.from = from;
     if (hasAnswered && from === undefined) this.#onLastPage(room, asking);
@@ -174,7 +174,7 @@ export class FreshClient {
     if (from !== undefined) asking.timeoutUs *= 2;
     asking.from = 1;
     asking.dueUs = nowUs + asking.timeoutUs;
-    finalRead.read(this.node, room);
+    historyReader.read(this.node, room);
   }
 
   #onPage(nextFrom: number, asking: Asking): void {

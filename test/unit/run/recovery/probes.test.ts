@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { execute } from '../../../../src/run/execution.ts';
-import { firstReadNumber } from '../../../../src/run/recovery/final-read.ts';
+import { firstReadNumber } from '../../../../src/run/recovery/history-reader.ts';
 import { inlineScenario } from '../../../support/inline-scenario.ts';
 import { run } from '../../../support/run.ts';
 import { statedOptions } from '../../../support/run-options.ts';

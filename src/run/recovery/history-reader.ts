@@ -17,7 +17,7 @@ const pageSize = 100;
 /** Final reads are numbered from here, above all reads of a workload. */
 export const firstReadNumber = 1_000_000_000;
 
-export class FinalRead implements Property {
+export class HistoryReader implements Property {
   readonly #context: RecoveryContext;
   /** Unanswered reads by number, including those of the workload. */
   readonly #pending = new Map<number, ReadOperation & { readonly node: NodeId }>();

@@ -12,14 +12,14 @@ import { mayFail } from '../../scenario/faults/faulty-nodes.ts';
 import type { SimNode } from '../../simulator/index.ts';
 import type { Steps } from '../steps.ts';
 import type { RecoveryOptions } from './await-recovery.ts';
-import type { Recover } from './final-reads-phase.ts';
+import type { Recover } from './final-reads.ts';
 
-interface FinalReplayOptions extends RecoveryOptions {
+interface PeerReplayOptions extends RecoveryOptions {
   readonly scenario: { readonly model: Pick<Model, 'failures' | 'faulty'> };
 }
 
 /** Call this only if the system has recovered. */
-export function* checkFinalReplay(options: FinalReplayOptions, recover: Recover): Steps {
+export function* checkPeerReplay(options: PeerReplayOptions, recover: Recover): Steps {
   const { simulator, checker } = options;
   if (!needsReplay(options)) return;
   const unread = new Set([...checker.messages.rooms.values()].filter(({ messages }) => messages.length > 0));
@@ -40,7 +40,7 @@ export function* checkFinalReplay(options: FinalReplayOptions, recover: Recover)
   }
 }
 
-function needsReplay({ simulator, checker, damage, guarantees, scenario }: FinalReplayOptions): boolean {
+function needsReplay({ simulator, checker, damage, guarantees, scenario }: PeerReplayOptions): boolean {
   if (!hasServersBesidePeers(simulator.participants.map(({ spec }) => spec))) return false;
   const claimsHistory = guarantees.persisted && guarantees.history !== 'none';
   const mustWork = checker.breakage === undefined && !damage?.isExceeded;
@@ -50,7 +50,7 @@ function needsReplay({ simulator, checker, damage, guarantees, scenario }: Final
 
 function peerToRestart(
   { clients }: Readonly<RoomRecord>,
-  { simulator, scenario }: FinalReplayOptions,
+  { simulator, scenario }: PeerReplayOptions,
 ): SimNode | undefined {
   const running = clients.map((id) => simulator.node(id)).filter(({ state, retired }) => state === 'up' && !retired);
   const withoutFiles = running.filter(({ disk }) => disk.isEmpty);
@@ -66,7 +66,7 @@ function replayOf(node: NodeId, room: Readonly<RoomRecord>, startedSeq: number):
 }
 
 /** Waits until the replays are complete. A shorter list of missing messages counts as progress. */
-function* awaitReplays(replays: () => readonly Read[], { checker, wait }: FinalReplayOptions): Steps {
+function* awaitReplays(replays: () => readonly Read[], { checker, wait }: PeerReplayOptions): Steps {
   let fewestMissing = Number.POSITIVE_INFINITY;
   yield* wait.until(() => {
     const missing = replays().reduce((sum, replay) => sum + checker.history.gapsOf(replay).expected.size, 0);

@@ -20,8 +20,8 @@ import type { Steps } from '../steps.ts';
 import type { StuckSymptom } from '../stuck.ts';
 import { awaitUnlessDown } from './await-recovery.ts';
 import type { RecoveryContext } from './context.ts';
-import type { FinalRead } from './final-read.ts';
 import { awaitReaders, FreshClient, type ReaderContext } from './fresh-client.ts';
+import type { HistoryReader } from './history-reader.ts';
 import { InstanceReaders } from './instance-readers.ts';
 import { awaitQuietTime } from './quiet-time.ts';
 import { compareStates } from './states.ts';
@@ -62,8 +62,8 @@ export class FinalReadsPhase {
   readonly #readRooms = new Set<RoomId>();
   #unusedReaders: FinalReader[] = [];
 
-  constructor(options: FinalReadsOptions, finalRead: FinalRead) {
-    this.#context = { ...options, finalRead };
+  constructor(options: FinalReadsOptions, historyReader: HistoryReader) {
+    this.#context = { ...options, historyReader };
   }
 
   /** The rooms that fresh clients have read, so that no member needs to read them. */
@@ -94,7 +94,7 @@ export class FinalReadsPhase {
    * left that an existing member could read instead.
    */
   *#readHistory(): Steps<boolean> {
-    const { checker, guarantees, finalRead } = this.#context;
+    const { checker, guarantees, historyReader } = this.#context;
     if (guarantees.history === 'none') return false;
     const rooms = [...checker.messages.rooms.keys()].filter(
       (room) => checker.messages.queries.committed(room).length > 0,
@@ -103,7 +103,7 @@ export class FinalReadsPhase {
     const unread = () => rooms.filter((room) => !this.#readRooms.has(room));
     yield* this.#readInstances(rooms);
     if (unread().length > 0) yield* this.#readUnrestricted(unread());
-    const needsMembers = unread().some((room) => finalRead.hasReadingMember(room));
+    const needsMembers = unread().some((room) => historyReader.hasReadingMember(room));
     return this.#readRooms.size > 0 && !needsMembers;
   }
 
@@ -135,7 +135,7 @@ export class FinalReadsPhase {
       if (read.items.length > 0) this.#record(read);
     }
     const isLeftUnread = (room: RoomId) =>
-      !this.#readRooms.has(room) && !this.#context.finalRead.hasReadingMember(room);
+      !this.#readRooms.has(room) && !this.#context.historyReader.hasReadingMember(room);
     this.#recordFailure(reader.node, rooms.filter(isLeftUnread));
   }
 
