@@ -1,11 +1,12 @@
 /** The TCP connections of a trace: their requests with the answers, and their ends. */
 import { getOrCreate } from '../../base/maps.ts';
 import type { NodeId } from '../../contract/index.ts';
-import { isPacketEntry, operationOf } from '../../simulator/index.ts';
+import { isPacketEntry, operationOf, type TraceEntry } from '../../simulator/index.ts';
 import { isTcpPacket } from '../../simulator/network/tcp-packet.ts';
 import { commandsOf, promptUs } from '../trace/transfer-text.ts';
 import type { Transfer } from '../trace/transfers.ts';
 import { type HopGraph, perGraph } from './hop-graph.ts';
+import { NodeIndex } from './node-index.ts';
 
 export interface Connection {
   readonly opener: NodeId;
@@ -133,8 +134,12 @@ export function endOf(graph: HopGraph, connection: Connection, endIndex: number)
 
 /** A machine that goes offline resets its connections, but the trace has the error only if the program asks for it. */
 function hasGoneOffline(graph: HopGraph, { opener, openIndex }: Connection, endIndex: number): boolean {
-  return graph.indicesOf(opener, openIndex, endIndex).some((index) => {
-    const operation = operationOf(graph.at(index));
-    return operation?.kind === 'disconnect' && !operation.isSilent;
-  });
+  return disconnectsOf(graph).between(opener, openIndex, endIndex).length > 0;
+}
+
+const disconnectsOf = perGraph((graph) => new NodeIndex(graph.entries, isNoticedDisconnect));
+
+function isNoticedDisconnect(entry: TraceEntry): boolean {
+  const operation = operationOf(entry);
+  return operation?.kind === 'disconnect' && !operation.isSilent;
 }

@@ -13,6 +13,7 @@ import { broadcastOf, changeOf, eventKinds, isObservation, type TraceEntry } fro
 import { maskedEntries } from '../trace/masked-trace.ts';
 import { attributeToUsers, processOf } from '../trace/shared-processes.ts';
 import { type Transfer, transfersOf } from '../trace/transfers.ts';
+import { NodeIndex } from './node-index.ts';
 
 /** The part of the graph that belongs to one message, or to one edit. All lists are in the order of the trace. */
 export interface MessagePath {
@@ -62,7 +63,9 @@ export class HopGraph {
   readonly peers: readonly NodeId[];
   readonly #written = new Map<number, Transfer>();
   readonly #read = new Map<number, Transfer[]>();
-  readonly #ofNodes = new Map<NodeId, number[]>();
+  readonly #ofNodes: NodeIndex;
+  readonly #boots: NodeIndex;
+  readonly #processEnds: NodeIndex;
   readonly #withList = new Set<NodeId>();
   #deliveryCount = 0;
 
@@ -79,8 +82,10 @@ export class HopGraph {
     this.entries = maskedEntries(unmasked, secrets);
     const finalReadsIndex = this.entries.findIndex(({ node }) => this.isFreshClient(node));
     this.finalReadsIndex = finalReadsIndex < 0 ? entries.length : finalReadsIndex;
+    this.#ofNodes = new NodeIndex(this.entries, () => true);
+    this.#boots = new NodeIndex(this.entries, ({ what }) => what === 'boot');
+    this.#processEnds = new NodeIndex(this.entries, endsProcess);
     for (const [index, entry] of this.entries.entries()) {
-      getOrCreate(this.#ofNodes, entry.node, () => []).push(index);
       if (entry.what === 'operation') this.#addRequest(entry, index);
       if (entry.what === 'observe') this.#addReport(entry, index);
     }
@@ -174,19 +179,17 @@ export class HopGraph {
 
   /** Returns the indices of the node's trace entries, from `fromIndex` to just before `endIndex`. */
   indicesOf(node: NodeId, fromIndex = 0, endIndex = this.entries.length): readonly number[] {
-    const all = this.#ofNodes.get(node) ?? [];
-    const placeOf = (bound: number) => partitionPoint(all, (index) => index < bound);
-    return all.slice(placeOf(fromIndex), placeOf(endIndex));
+    return this.#ofNodes.between(node, fromIndex, endIndex);
   }
 
   /** Returns the start of the process that the node runs at this trace entry. */
   bootIndexOf(node: NodeId, index: number): number {
-    return this.indicesOf(this.processOf(node), 0, index).findLast((each) => this.at(each).what === 'boot') ?? 0;
+    return this.#boots.between(this.processOf(node), 0, index).at(-1) ?? 0;
   }
 
   /** Returns the first entry in this range at which the node's process ends. */
   endOfProcess(node: NodeId, fromIndex: number, endIndex = this.entries.length): number | undefined {
-    return this.indicesOf(this.processOf(node), fromIndex, endIndex).find((index) => endsProcess(this.at(index)));
+    return this.#processEnds.between(this.processOf(node), fromIndex, endIndex)[0];
   }
 
   /** Returns the packet or socket write that starts at this trace entry, if any. */

@@ -1,14 +1,27 @@
 /** The trace of a long run is partial. Its evidence must not read "not recorded" as "did not happen". */
-import { describe, expect, it } from 'vitest';
+import { describe, expect, it, vi } from 'vitest';
 import { prepareScenario } from '../../../../src/api/inputs.ts';
 import { type Host as AnyHost, defineProtocol, type Message, type Process } from '../../../../src/contract/index.ts';
+import { HopGraph } from '../../../../src/explain/graph/hop-graph.ts';
 import { explainFinding, focusOn } from '../../../../src/explain/index.ts';
 import type { Finding } from '../../../../src/judge/index.ts';
 import { type Evidence, runCase, traceOf, withDescribingTrace } from '../../../../src/run/index.ts';
 import { Outline } from '../../../../src/run/outline.ts';
 import { protocolSystem } from '../../../../src/run/setup/protocol-system.ts';
 import { evidenceOf, missed, stuck } from '../../../support/chat-evidence.ts';
-import { asked, c2, disk, first, idle, passed, prints, uploaded, writes } from '../../../support/chat-trace.ts';
+import {
+  asked,
+  c2,
+  disk,
+  first,
+  idle,
+  passed,
+  prints,
+  server,
+  socket,
+  uploaded,
+  writes,
+} from '../../../support/chat-trace.ts';
 import { statedOptions, withCode } from '../../../support/run-options.ts';
 import { entryWith } from '../../../support/trace.ts';
 
@@ -154,4 +167,19 @@ it('an outline keeps the first sync after a write of the message, however late i
   for (const [event, call] of calls.entries())
     outline.add(entryWith({ ...call, event, cause: event }), event === 0 ? 'named' : 'other');
   expect(outline.entries.map(({ name }) => name)).toEqual(['write', 'sync']);
+});
+
+it('reads each entry a bounded number of times, however many connections a node opens', () => {
+  const readsWith = (count: number) => {
+    const redials = Array.from({ length: count }, (_, nth) => {
+      const connection = socket(c2, server, nth + 2);
+      return [connection.connect, ...connection.asks('hello'), connection.call(server, 'close')];
+    });
+    const at = vi.spyOn(HopGraph.prototype, 'at');
+    evidenceOf([passed('c1-1'), uploaded('c1-2'), ...redials, idle], stuck);
+    const reads = at.mock.calls.length;
+    at.mockRestore();
+    return reads;
+  };
+  expect(readsWith(400) / readsWith(100)).toBeLessThan(5);
 });
