@@ -73,7 +73,7 @@ const seededBugs: Readonly<Record<string, SeededBug>> = {
   changes: { in: 'is-away+changes', finds: 'diverged', shape: 'editable' },
   joins: { in: 'joins/client', finds: 'stuck' },
   'leaves-and-returns': { in: 'leaves-and-returns/client', finds: 'not-delivered' },
-  'never-returns': { in: 'never-returns/front1', finds: 'stuck', shape: 'pairs' },
+  'never-returns': { in: 'never-returns/front', finds: 'stuck', shape: 'pairs' },
   'is-upgraded': { in: 'is-upgraded/store', finds: 'not-delivered' },
   'clock-jumps-ahead': { in: 'clock-jumps-ahead/store', finds: 'lost' },
   reloads: { in: 'reloads/page', finds: 'not-delivered', shape: 'page' },

@@ -20,6 +20,7 @@ import {
   disks,
   endsOf,
   handlers,
+  losses,
   mostServers,
   pages,
   type Subject,
@@ -70,24 +71,6 @@ export function failoversUs(context: Context, program: string | undefined): numb
   const script = context.script.draft();
   forceFailovers({ ...context, script }, program);
   return script.now.atUs;
-}
-
-/**
- * Returns the groups of servers to kill permanently, according to `model.lost`. Each group is as large as the model
- * allows. Each candidate server is first in one group.
- */
-function losses(system: ProfiledSystem): readonly Subject[] {
-  const { lost } = system.scenario.model;
-  const limits = typeof lost === 'object' ? lost : [];
-  const all = limits.flatMap(({ count, nodes }) => {
-    const candidates = system.servers.filter(({ name }) => nodes.includes(name));
-    return candidates.map(({ program }, first): Subject => {
-      const names = [...candidates, ...candidates].slice(first, first + count).map(({ name }) => name);
-      const isRepeat = candidates.findIndex((other) => other.program === program) < first;
-      return { label: names.join(','), program, nodes: names, target: names, hasClient: false, isRepeat };
-    });
-  });
-  return all.filter(({ label }, index) => all.findIndex((other) => other.label === label) === index);
 }
 
 function upgrades(system: ProfiledSystem): readonly Subject[] {

@@ -125,6 +125,39 @@ export function mostServers({ servers, peers, failures }: ProfiledSystem): reado
   });
 }
 
+/**
+ * Returns a target for the instance that passes a message on to another program. A named instance may be one that
+ * nobody uses, because the earlier tests of a run move the connections.
+ */
+function instanceInUse(instances: readonly ProfiledNode[], system: ProfiledSystem): Subject | undefined {
+  const { program } = itemAt(instances, 0);
+  const all = system.instancesOf(program);
+  const leavesProgram = ({ event }: Step) => event.kind === 'sent' && !namesIn(event.to).some((to) => all.includes(to));
+  const send = system.profile.messageSteps.findLast((step) => step.program === program && leavesProgram(step));
+  const hasChoice = all.length > 1 && instances.length === all.length;
+  return hasChoice && send !== undefined ? instanceAtWork(instances, { ...send, waitTrips: 1 }) : undefined;
+}
+
+/**
+ * Returns the groups of servers to kill permanently, according to `model.lost`. Each group is as large as the model
+ * allows. Each candidate server is first in one group. If only one server may be lost, the one in use comes first.
+ */
+export function losses(system: ProfiledSystem): readonly Subject[] {
+  const { lost } = system.scenario.model;
+  const limits = typeof lost === 'object' ? lost : [];
+  const all = limits.flatMap(({ count, nodes }) => {
+    const candidates = system.servers.filter(({ name }) => nodes.includes(name));
+    const inUse = count > 1 ? [] : programsOf(candidates).flatMap((own) => instanceInUse(own, system) ?? []);
+    const named = candidates.map(({ program }, first): Subject => {
+      const names = [...candidates, ...candidates].slice(first, first + count).map(({ name }) => name);
+      const isRepeat = [...inUse, ...candidates.slice(0, first)].some((earlier) => earlier.program === program);
+      return { label: names.join(','), program, nodes: names, target: names, hasClient: false, isRepeat };
+    });
+    return [...inUse, ...named];
+  });
+  return all.filter(({ label }, index) => all.findIndex((other) => other.label === label) === index);
+}
+
 /** Returns the servers whose program no client talks to, including the `reliable` ones. */
 export function backEndNodes(system: ProfiledSystem): readonly ProfiledNode[] {
   const clients = system.profile.nodes.filter(({ isClient }) => isClient);
