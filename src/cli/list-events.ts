@@ -2,7 +2,7 @@
 import { InputError } from '../api/inputs.ts';
 import { type EventFilter, eventListOf } from '../explain/trace/event-list.ts';
 import { eventLines } from '../report/log-text.ts';
-import type { RunOptions, TimelineStep } from '../run/index.ts';
+import type { RunOptions, TimelineRow } from '../run/index.ts';
 import { nearest } from '../scenario/index.ts';
 import type { Terminal } from './terminal.ts';
 
@@ -12,17 +12,17 @@ export function listEvents(
   violatingEvent: number | undefined,
   filter: EventFilter,
   terminal: Terminal,
-): readonly TimelineStep[] | undefined {
+): readonly TimelineRow[] | undefined {
   const { until, follow } = filter;
   if (until === undefined && follow === undefined) return undefined;
-  const { steps, nodes, isCutShort } = eventListOf(options, violatingEvent, filter);
+  const { rows, nodes, isCutShort } = eventListOf(options, violatingEvent, filter);
   if (isCutShort) terminal.log('the run is long: only its last two million events are listed');
-  if (follow === undefined || steps.length > 0) return steps;
+  if (follow === undefined || rows.length > 0) return rows;
   const near = nearest(follow, nodes);
   const message = `no event concerns ${JSON.stringify(follow)}${near === undefined ? '' : `; did you mean "${near}"?`}`;
   throw InputError.of('--follow', message, "give a node's name, a message's id, or ROOM#POSITION");
 }
 
-export function printEvents(steps: readonly TimelineStep[], terminal: Terminal): void {
-  if (steps.length > 0) terminal.print(`${eventLines(steps, terminal.colors).join('\n')}\n`);
+export function printEvents(rows: readonly TimelineRow[], terminal: Terminal): void {
+  if (rows.length > 0) terminal.print(`${eventLines(rows, terminal.colors).join('\n')}\n`);
 }

@@ -226,7 +226,7 @@ function withPicture(run: PageRun & RunToDraw, limits: DiagramLimits): PageRun {
   try {
     const { diagram, chats, warning, result, hasPages } = record(run, limits);
     if (warning !== undefined) return { ...run, warning: 'Not drawn: the replay has a different result.' };
-    // The viewer needs the steps of this very run. It also has source lines if the search had no time to record them.
+    // The viewer needs the rows of this very run. It also has source lines if the search had no time to record them.
     const block = hasFinding(result) ? blockOf(result, commandFactsOf(run.block)) : run.block;
     const screens = run.screens ?? (hasPages ? drawScreens(run.options, result) : undefined);
     const overview = overviewOf(result, countersOf(result), result.finding);

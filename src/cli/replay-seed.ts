@@ -9,7 +9,7 @@ import type { EventFilter } from '../explain/trace/event-list.ts';
 import { type ExitCode, exitCodeOf } from '../judge/exit-codes.ts';
 import { judgementOf, judgeRun } from '../judge/index.ts';
 import { commandLine } from '../report/index.ts';
-import { findingJson, stepsJson } from '../report/json.ts';
+import { findingJson, rowsJson } from '../report/json.ts';
 import { runSummary } from '../report/run-summary.ts';
 import { summaryText } from '../report/text.ts';
 import {
@@ -66,7 +66,7 @@ export async function replaySeed(
   writePictures({ options, folder, command, finding: result.finding }, result, request, terminal);
   if (json) {
     const { scenario, seed, digest, events } = result;
-    const timeline = stepsJson(listing ?? (hasFinding(result) ? [] : result.timeline));
+    const timeline = rowsJson(listing ?? (hasFinding(result) ? [] : result.timeline));
     const report = { toolVersion, ...judgementOf(result), exitCode, file, scenario, seed, digest, events, timeline };
     const failures = hasFinding(result) ? [findingJson(result, command)] : [];
     terminal.print(JSON.stringify({ ...report, failures }, undefined, 2));

@@ -98,8 +98,8 @@ function withProfilingRuns(prepared: PreparedScenario, runs: readonly PlannedRun
 
 /** Whether the scenario has programs, and does not say what happens in a run. */
 function leavesRunOpen({ scenario, statedKeys }: PreparedScenario): boolean {
-  const hasSteps = scenario.operations.length > 0 || scenario.faults.length > 0;
-  return scenario.programs !== undefined && !hasSteps && !statedKeys.has('workload') && !statedKeys.has('seed');
+  const hasActions = scenario.operations.length > 0 || scenario.faults.length > 0;
+  return scenario.programs !== undefined && !hasActions && !statedKeys.has('workload') && !statedKeys.has('seed');
 }
 
 /**

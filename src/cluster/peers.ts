@@ -32,7 +32,7 @@ const maxUnauthenticated = 256;
 const mismatch = 'another secret, cluster, topology or version of tutti';
 const replacementRemedy = 'start it with its earlier folder, or let a spare replace it';
 
-type ProofStep = 'dial' | 'accept' | 'refuse';
+type ProofKind = 'dial' | 'accept' | 'refuse';
 
 export type OnPacket = (from: NodeId, packet: AnyPacket) => void;
 
@@ -129,8 +129,8 @@ export class Peers {
     const reader = new ByteReader(answer);
     const proof = reader.bytes();
     const folderId = reader.text();
-    const says = (step: ProofStep) =>
-      isSameSecret(proof, this.#proof(step, challenge, this.#self.id, peer.id, folderId));
+    const says = (proofKind: ProofKind) =>
+      isSameSecret(proof, this.#proof(proofKind, challenge, this.#self.id, peer.id, folderId));
     if (says('refuse')) {
       const problem = `${peer.spec.name} refuses this replica, because it has had another data folder before`;
       this.#monitor.warn('own folder', `${problem}; ${replacementRemedy}`);
@@ -215,10 +215,10 @@ export class Peers {
     socket.destroy();
   }
 
-  #proof(step: ProofStep, challenge: Uint8Array, dialler: NodeId, listener: NodeId, folderId: string): Uint8Array {
+  #proof(proofKind: ProofKind, challenge: Uint8Array, dialler: NodeId, listener: NodeId, folderId: string): Uint8Array {
     const { secret, identity: fixedSettings } = this.#cluster;
     return createHmac('sha256', secret)
-      .update(JSON.stringify([step, dialler, listener, folderId, fixedSettings]))
+      .update(JSON.stringify([proofKind, dialler, listener, folderId, fixedSettings]))
       .update(challenge)
       .digest();
   }

@@ -1,13 +1,13 @@
 /** The timeline of a run without a finding: its faults, and the messages sent just before and after them. */
 import { groupBy, itemAt, lastOf } from '../base/lists.ts';
 import type { NodeId } from '../contract/index.ts';
-import type { TimelineStep } from '../run/evidence.ts';
+import type { TimelineRow } from '../run/evidence.ts';
 import { isPacketEntry, sidesOf } from '../simulator/index.ts';
 import { copiesOf, diskWritesOf } from './graph/copies.ts';
 import type { HopGraph, MessagePath } from './graph/hop-graph.ts';
 import { chainTo, lastInputOf } from './graph/routes.ts';
 import { beginsFault } from './rows/faults.ts';
-import { type Line, linesAt, stepOf } from './rows/lines.ts';
+import { type Line, linesAt, timelineRowOf } from './rows/lines.ts';
 import { formatTime } from './trace/describe.ts';
 import { promptUs } from './trace/transfer-text.ts';
 
@@ -15,7 +15,7 @@ import { promptUs } from './trace/transfer-text.ts';
 const maxFaults = 10;
 const maxMessages = 4;
 
-export function overviewOf(graph: HopGraph): readonly TimelineStep[] {
+export function overviewOf(graph: HopGraph): readonly TimelineRow[] {
   const faults = graph.entries
     .slice(0, graph.finalReadsIndex)
     .flatMap((entry, index) => (beginsFault(graph, entry, index) && !isPacketEntry(entry) ? index : []));
@@ -33,8 +33,8 @@ export function overviewOf(graph: HopGraph): readonly TimelineStep[] {
     ...followed.flatMap((path) => arrivalLines(graph, path, hit)),
   ].sort((one, other) => one.index - other.index);
   const ids = followed.map(({ id }) => id);
-  const steps = groupBy(lines, ({ index }) => index).map(([line]) => stepOf(graph, line, ids));
-  return faults.length > maxFaults ? withOmission(graph, steps, faults.slice(maxFaults)) : steps;
+  const rows = groupBy(lines, ({ index }) => index).map(([line]) => timelineRowOf(graph, line, ids));
+  return faults.length > maxFaults ? withOmission(graph, rows, faults.slice(maxFaults)) : rows;
 }
 
 /** Returns lines for the message's path to a client that a fault has hit, or else to the one that gets it last. */
@@ -59,10 +59,10 @@ function diskLines(graph: HopGraph, path: MessagePath): readonly Line[] {
   return syncIndex === undefined ? [{ index: writeIndex, remark: 'without a sync' }] : linesAt(writeIndex, syncIndex);
 }
 
-function withOmission(graph: HopGraph, steps: readonly TimelineStep[], omitted: readonly number[]) {
+function withOmission(graph: HopGraph, rows: readonly TimelineRow[], omitted: readonly number[]) {
   const { atUs, event } = graph.at(itemAt(omitted, 0));
   const until = formatTime(graph.timeOf(lastOf(omitted)));
   const count = omitted.length === 1 ? '1 other fault is' : `${omitted.length} other faults, up to ${until}, are`;
-  const place = steps.findLastIndex((step) => step.event <= event) + 1;
-  return steps.toSpliced(place, 0, { atUs, event, actor: '', text: `(${count} not shown)` });
+  const place = rows.findLastIndex((row) => row.event <= event) + 1;
+  return rows.toSpliced(place, 0, { atUs, event, actor: '', text: `(${count} not shown)` });
 }

@@ -128,9 +128,9 @@ export class ProgramDiagnosis implements Diagnosis {
   /** A single failure proves nothing: the service may still be starting. */
   findBrokenClient() {
     for (const { id, name, status } of this.#programs) {
-      for (const [step, { count, reason }] of status.stepFailures) {
-        if (count < 2 || this.#hasEverWorked(status.name, step)) continue;
-        const message = `${step} has never worked in the program ${status.name}: its last attempt in ${name} failed${reason && ` with "${reason}"`}`;
+      for (const [callback, { count, reason }] of status.callbackFailures) {
+        if (count < 2 || this.#hasEverWorked(status.name, callback)) continue;
+        const message = `${callback} has never worked in the program ${status.name}: its last attempt in ${name} failed${reason && ` with "${reason}"`}`;
         return { node: id, message };
       }
     }
@@ -147,8 +147,8 @@ export class ProgramDiagnosis implements Diagnosis {
     return unstarted.map(({ status }) => status.name);
   }
 
-  #hasEverWorked(program: string, step: string): boolean {
-    return this.#nodes.some(({ status }) => status.name === program && status.hasEverSucceededIn(step));
+  #hasEverWorked(program: string, callback: string): boolean {
+    return this.#nodes.some(({ status }) => status.name === program && status.hasEverSucceededIn(callback));
   }
 
   /** The exit status decides, and the output only explains. The machine itself reports a failure without a supervisor. */
@@ -188,7 +188,7 @@ export class ProgramDiagnosis implements Diagnosis {
     const programs = this.#programs;
     const warnings = programs.flatMap(({ status }) => Array.from(status.warnings, (text) => `${status.name} ${text}`));
     const failedCommands = programs.flatMap(({ status }) =>
-      Array.from(status.commandFailures, ([step, reason]) => `the ${step} of ${status.name} failed: ${reason}`),
+      Array.from(status.commandFailures, ([callback, reason]) => `the ${callback} of ${status.name} failed: ${reason}`),
     );
     const exits = programs.flatMap(({ isClient, status: { name, harmlessExit } }) =>
       isClient || harmlessExit === undefined ? [] : `${name} ${harmlessExit}, and was restarted`,

@@ -98,7 +98,7 @@ function repeatsExitAlone({ status: { crashes, mayAwaitOthers } }: Program): boo
 
 /** A page has its own check, which takes a screenshot. */
 function failsToLogIn({ isClient, status }: Program): boolean {
-  return isClient && !status.isPage && !status.hasLoggedIn && status.stepFailures.size > 0;
+  return isClient && !status.isPage && !status.hasLoggedIn && status.callbackFailures.size > 0;
 }
 
 function failuresOf(program: Program): readonly Crash[] {

@@ -276,9 +276,9 @@ function nextProgramOf(plan: ProgramPlan, scenarioFolder: string): Program | und
 }
 
 /** The first version has passed the same step, so an error comes from the key `upgrade`. */
-function blamingUpgrade<Value>(step: () => Value): Value {
+function blamingUpgrade<Value>(prepare: () => Value): Value {
   try {
-    return step();
+    return prepare();
   } catch (error) {
     throw error instanceof ProgramError
       ? new ProgramError(error.program, 'upgrade', error.message, error.remedy)

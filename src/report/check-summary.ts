@@ -1,4 +1,4 @@
-/** The summary of `tutti check`. The steps of a finding are the lines of the log that show it. */
+/** The summary of `tutti check`. The rows of a finding are the lines of the log that show it. */
 
 import { exemptions } from '../checker/index.ts';
 import type { Guarantees } from '../contract/index.ts';

@@ -25,8 +25,8 @@ const timeUnits = [
 
 /** Rounds to three significant digits, in the largest unit that gives at least 1: `2.1ms`, `412ms`, `12s`. */
 export function shortDuration(us: number): string {
-  const stepUs = us < 1_000 ? 1 : 10 ** (String(Math.round(us)).length - 3);
-  const rounded = Math.round(us / stepUs) * stepUs;
+  const precisionUs = us < 1_000 ? 1 : 10 ** (String(Math.round(us)).length - 3);
+  const rounded = Math.round(us / precisionUs) * precisionUs;
   const unit = timeUnits.find((one) => rounded >= one.us) ?? timeUnits[2];
   const value = rounded / unit.us;
   return `${value >= 1_000 ? formatCount(Math.round(value)) : String(value)}${unit.name}`;

@@ -15,7 +15,7 @@ const shownSections = [
   'tests',
 ];
 
-/** The main sections of the case, with a line for each step and each phase. */
+/** The main sections of the case, with a line for each action and each phase. */
 export function generatedLines(given: Case): readonly string[] {
   const printed = printCase(given);
   return shownSections.flatMap((key) => (key in printed ? linesOf(key, printed[key]) : []));

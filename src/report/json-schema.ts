@@ -9,10 +9,10 @@ import { entryStatuses } from '../judge/gate.ts';
 import {
   codeFrameSchema,
   custodySchema,
+  raceRowFields,
   raceSchema,
-  raceStepFields,
   stateTableSchema,
-  stepSchema,
+  timelineRowSchema,
 } from '../search/evidence-schema.ts';
 import { bisectionSchema, counterexampleSchema } from '../search/failures/file-schema.ts';
 import { findingKeySchema } from '../search/failures/finding-schema.ts';
@@ -43,10 +43,10 @@ const extentFields = {
   seeds: textsSchema.describe('the seeds of the failed runs outside the test plan'),
 };
 
-const stepsSchema = z.array(
-  stepSchema.omit({ nodes: true, index: true }).extend({
+const rowsSchema = z.array(
+  timelineRowSchema.omit({ nodes: true, index: true }).extend({
     cells: textsSchema.optional().describe('in a table of two paths: a time or a word for each column'),
-    ...raceStepFields,
+    ...raceRowFields,
     mark: z.enum(['fault', 'violation']).nullable(),
   }),
 );
@@ -67,13 +67,13 @@ const judgedEntrySchema = entrySchema.extend({
   guarantee: z.string(),
   key: findingKeySchema,
   sentences: textsSchema.describe("the checker's sentence, and then further facts"),
-  paths: z.object({ columns: textsSchema, rows: stepsSchema }).optional().describe('two paths side by side'),
+  paths: z.object({ columns: textsSchema, rows: rowsSchema }).optional().describe('two paths side by side'),
   race: raceSchema.optional().describe('two operations that overlap; their rows are in `steps`'),
-  steps: stepsSchema.describe('what else happened; a single path is part of it'),
+  steps: rowsSchema.describe('what else happened; a single path is part of it'),
   omitted: countSchema.describe('the number of rows that did not fit'),
   stateTable: stateTableSchema.optional().describe('the states of the replicas, if they are in conflict'),
   custody: z.array(custodySchema).describe('when the message entered and left the files and the state of each node'),
-  connections: z.array(z.object({ text: z.string(), requests: stepsSchema })).describe('facts about ended connections'),
+  connections: z.array(z.object({ text: z.string(), requests: rowsSchema })).describe('facts about ended connections'),
   codeFrame: codeFrameSchema
     .optional()
     .describe('a write that a power loss took, an uncaught exception, or a held step'),

@@ -9,7 +9,7 @@ import { blockOf } from './block.ts';
 import { checkedLines, gapLines } from './checked-lines.ts';
 import { commandOf, type FailureFiles, pathOf } from './entries.ts';
 import type { ErrorJson, ReportJson } from './json-schema.ts';
-import type { Step } from './summary.ts';
+import type { BlockRow } from './summary.ts';
 
 interface JsonOptions extends FailureFiles {
   readonly exitCode: number;
@@ -87,13 +87,13 @@ export function findingJson(report: FailureReport, command: string | undefined) 
     guarantee,
     key: report.finding.key,
     sentences,
-    paths: paths && { ...paths, rows: stepsJson(paths.rows) },
+    paths: paths && { ...paths, rows: rowsJson(paths.rows) },
     race,
-    steps: stepsJson(steps),
+    steps: rowsJson(steps),
     omitted,
     stateTable,
     custody: custody.map(({ node, text }) => ({ node, text })),
-    connections: connections.map(({ text, requests }) => ({ text, requests: stepsJson(requests) })),
+    connections: connections.map(({ text, requests }) => ({ text, requests: rowsJson(requests) })),
     codeFrame,
     fix: report.evidence?.fix,
     missing: (report.evidence ?? noEvidence).missing,
@@ -101,7 +101,7 @@ export function findingJson(report: FailureReport, command: string | undefined) 
   };
 }
 
-export function stepsJson(steps: readonly Step[]) {
+export function rowsJson(steps: readonly BlockRow[]) {
   return steps.map(({ atUs = 0, event = 0, actor, text, cells, column, isDuringHold, source, mark }) => {
     return { atUs, event, actor, text, cells, column, isDuringHold, source, mark: mark ?? null };
   });

@@ -4,7 +4,7 @@ import { escapeLineBreaks, printable } from '../base/escape.ts';
 import { describeEvent } from '../explain/trace/describe.ts';
 import { printableLines, type RunLogEntry } from '../explain/trace/run-log.ts';
 import type { Finding } from '../judge/index.ts';
-import { findingsByKey, type NameOf, type RunResult, type TimelineStep } from '../run/index.ts';
+import { findingsByKey, type NameOf, type RunResult, type TimelineRow } from '../run/index.ts';
 import { findingTitle } from './finding.ts';
 import { type Colors, formatCount, formatTimestamp } from './format.ts';
 import { padEnd, widestOf } from './width.ts';
@@ -77,11 +77,11 @@ export function logLineFormatter(nodes: readonly string[], colors: Colors): (lin
 }
 
 /** One line for each event, with its exact time and its number for `--until`. Unlike a block, it cuts no text. */
-export function eventLines(steps: readonly TimelineStep[], colors: Colors): string[] {
-  const timeWidth = formatTimestamp(steps.at(-1)?.atUs ?? 0).length;
-  const eventWidth = formatCount(steps.at(-1)?.event ?? 0).length;
-  const actorWidth = widestOf(steps.map(({ actor }) => actor));
-  return steps.map(({ atUs, event, actor, text, mark }) => {
+export function eventLines(rows: readonly TimelineRow[], colors: Colors): string[] {
+  const timeWidth = formatTimestamp(rows.at(-1)?.atUs ?? 0).length;
+  const eventWidth = formatCount(rows.at(-1)?.event ?? 0).length;
+  const actorWidth = widestOf(rows.map(({ actor }) => actor));
+  return rows.map(({ atUs, event, actor, text, mark }) => {
     const when = colors.faint(
       `${formatTimestamp(atUs).padStart(timeWidth)}  ${formatCount(event).padStart(eventWidth)}`,
     );

@@ -26,7 +26,7 @@ import { isAboutTime, latencyFacts } from './latency.ts';
 import { untestedModelLines } from './model-text.ts';
 import { inconclusiveTestFacts, planFacts } from './plan-facts.ts';
 import { lastOutputLines } from './progress.ts';
-import { hasOnlyShortRun, lacksSmokeTests, nextStepOf, outcomeOf, searchVerdict } from './search-verdict.ts';
+import { hasOnlyShortRun, lacksSmokeTests, nextCommandOf, outcomeOf, searchVerdict } from './search-verdict.ts';
 import { slowestRunLines, slownessLines } from './slowness.ts';
 import { type Fact, fact, mergeFacts, type Summary } from './summary.ts';
 import { countsByClass, resultTable } from './table.ts';
@@ -64,7 +64,7 @@ export function searchSummary(report: JudgedReport, options: SearchSummaryOption
       ...openFacts(report, isVerbose),
       ...fact('Generated', drawnCase ? generatedLines(drawnCase) : []),
     ],
-    next: nextStepOf(report),
+    next: nextCommandOf(report),
     verdict: searchVerdict(report),
   };
 }

@@ -131,7 +131,7 @@ export function lacksSmokeTests(scenario: JudgedScenario, { isTimeLimited }: Jud
 }
 
 /** The command that answers the most important open question. A finding has its command in its block. */
-export function nextStepOf(report: JudgedReport): string | undefined {
+export function nextCommandOf(report: JudgedReport): string | undefined {
   const scenarios = shownScenarios(report);
   const ofDoubts = report.verdict === 'failed' ? [] : scenarios.flatMap((scenario) => doubtCalls(scenario, report));
   const searches = report.verdict === 'passed' ? scenarios.filter(hasOnlyShortRun).map(searchCall) : [];

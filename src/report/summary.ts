@@ -5,7 +5,7 @@
 
 import { groupBy } from '../base/lists.ts';
 import type { Verdict } from '../judge/index.ts';
-import type { ConnectionNote, Custody, Evidence, RankedStep, TimelineStep } from '../run/evidence.ts';
+import type { ConnectionNote, Custody, Evidence, RankedRow, TimelineRow } from '../run/evidence.ts';
 
 /** The fields are in the order in which they are printed. */
 export interface Summary {
@@ -67,7 +67,7 @@ export interface FindingBlock extends Pick<Evidence, 'paths' | 'race' | 'stateTa
   readonly guarantee: string;
   /** The checker's sentence, and then further facts. */
   readonly sentences: readonly string[];
-  readonly steps: readonly Step[];
+  readonly steps: readonly BlockRow[];
   /** The number of rows that did not fit. */
   readonly omitted: number;
   readonly custody: readonly Custody[];
@@ -76,11 +76,12 @@ export interface FindingBlock extends Pick<Evidence, 'paths' | 'race' | 'stateTa
   readonly facts: readonly Fact[];
 }
 
-/** A step of a recorded log may lack a time. Its `source` is its line in the log. */
-export type Step = Partial<RankedStep> & Pick<TimelineStep, 'actor' | 'text'> & { readonly cells?: readonly string[] };
+/** A row of a recorded log may lack a time. Its `source` is its line in the log. */
+export type BlockRow = Partial<RankedRow> &
+  Pick<TimelineRow, 'actor' | 'text'> & { readonly cells?: readonly string[] };
 
 /** A node is the subject of the text, but a link such as `c1 → c2` is not. */
-export function sentenceOf({ actor, text }: Step): string {
+export function sentenceOf({ actor, text }: BlockRow): string {
   return `${actor}${/[→⇄]/.test(actor) ? ':' : ''} ${text}`.trimStart();
 }
 

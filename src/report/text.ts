@@ -11,12 +11,12 @@ import type { SourceLine } from '../simulator/index.ts';
 import { type Colors, shortDuration } from './format.ts';
 import { stateTableLines } from './state-table.ts';
 import {
+  type BlockRow,
   type Fact,
   type FindingBlock,
   fact,
   omissionText,
   type ResultTable,
-  type Step,
   type Summary,
   sentenceOf,
   type VerdictLine,
@@ -67,15 +67,15 @@ export function blockText(block: FindingBlock, colors: Colors, number?: number):
   const omission = omissionText(block);
   const file = race && codeFrame?.source.file;
   const onlyFile = steps.every(({ source }) => source === undefined || source.file === file) ? file : undefined;
-  const rows = race === undefined ? stepLines(steps, colors) : raceLines(race.columns, steps, onlyFile, colors);
+  const rows = race === undefined ? rowLines(steps, colors) : raceLines(race.columns, steps, onlyFile, colors);
   return paragraphs([
     titleLines(block, colors, number),
     proseLines(paragraphOf(sentences)),
-    paths === undefined ? [] : stepLines(paths.rows, colors, paths.columns),
+    paths === undefined ? [] : rowLines(paths.rows, colors, paths.columns),
     [...rows, ...(omission === undefined ? [] : [`${indent}${gap}${colors.faint(omission)}`])],
     stateTableLines(stateTable, colors),
     custodyLines(custody),
-    connections.flatMap(({ text, requests }) => [...proseLines(text), ...stepLines(requests, colors)]),
+    connections.flatMap(({ text, requests }) => [...proseLines(text), ...rowLines(requests, colors)]),
     [...(file === undefined ? [] : proseLines(file)), ...codeFrameLines(codeFrame, colors)],
     factLines(facts, colors),
   ]);
@@ -136,11 +136,11 @@ const maxSourceWidth = 20;
 const minTextWidth = 20;
 
 /**
- * A step has a mark, a time, an actor, a text and a source line. With `columns`, its cells follow the actor, and replace
+ * A row has a mark, a time, an actor, a text and a source line. With `columns`, its cells follow the actor, and replace
  * its time. A long text is wrapped, and never cut.
  */
-function stepLines(steps: readonly Step[], colors: Colors, columns: readonly string[] = []): string[] {
-  const startsOf = ({ atUs, actor, cells }: Step) => {
+function rowLines(steps: readonly BlockRow[], colors: Colors, columns: readonly string[] = []): string[] {
+  const startsOf = ({ atUs, actor, cells }: BlockRow) => {
     const name = truncateMiddle(safe(actor), maxActorWidth);
     return cells === undefined ? [atUs === undefined ? '' : formatTime(atUs), name] : [name, ...cells.map(safe)];
   };
@@ -149,9 +149,9 @@ function stepLines(steps: readonly Step[], colors: Colors, columns: readonly str
   const layout: Column[] = columns.length === 0 ? [{ align: 'right', paint: colors.faint }] : [];
   const startWidth = widths.reduce((sum, width) => sum + (width === 0 ? 0 : width + gap.length), 0);
   const margin = ' '.repeat(`${indent}! `.length + startWidth);
-  const rows = steps.flatMap((step) => {
-    const { mark, text, source } = step;
-    const starts = startsOf(step);
+  const rows = steps.flatMap((row) => {
+    const { mark, text, source } = row;
+    const starts = startsOf(row);
     const padding = ' '.repeat(
       startWidth -
         widestOf([
@@ -171,7 +171,7 @@ function stepLines(steps: readonly Step[], colors: Colors, columns: readonly str
   return heading.length === 0 ? rows : [`${indent}${gap}${colors.strong(formatRow(heading, widths, []))}`, ...rows];
 }
 
-function markText(mark: Step['mark'], colors: Colors): string {
+function markText(mark: BlockRow['mark'], colors: Colors): string {
   if (mark === undefined) return ' ';
   return mark === 'fault' ? colors.warn('!') : colors.bad('✗');
 }
@@ -179,7 +179,7 @@ function markText(mark: Step['mark'], colors: Colors): string {
 /** A column for each of the two operations. If all source lines are in `onlyFile`, they have only their number. */
 function raceLines(
   columns: readonly string[],
-  steps: readonly Step[],
+  steps: readonly BlockRow[],
   onlyFile: string | undefined,
   colors: Colors,
 ): string[] {

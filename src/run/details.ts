@@ -50,12 +50,14 @@ export interface RunDetails extends Pick<RunResult, 'digest' | 'events' | 'virtu
    * issued.
    */
   readonly operations: readonly TimedOperation[];
-  /** For each step of `faultsOf(scenario)`: its name in decision ids, and how many faults it injected. */
+  /** For each action of `faultsOf(scenario)`: its name in decision ids, and how many faults it injected. */
   readonly faultRules: readonly { readonly label: string; readonly count: number }[];
-  /** The names of the steps that injected no fault, because their connection did not exist. */
-  readonly stepsWithoutConnection: readonly string[];
+  /** The names of the actions that injected no fault, because their connection did not exist. */
+  readonly faultsWithoutConnection: readonly string[];
   readonly injectedFaults: readonly InjectedFault[];
-  /** The case with the adversary's choices as recorded steps. Only for an attack that was judged and has a finding. */
+  /**
+   * The case with the adversary's choices as recorded actions. Only for an attack that was judged and has a finding.
+   */
   readonly attack: Case | undefined;
   /** The messages that at least one client received. Messages that a stuck client is still missing are left out. */
   readonly arrivedMessages: readonly MessageId[];
@@ -64,7 +66,8 @@ export interface RunDetails extends Pick<RunResult, 'digest' | 'events' | 'virtu
   /** Whether more replicas or disks are damaged at the end than the fault model allows. */
   readonly endsOutsideModel: boolean;
   /**
-   * Whether a client program has repeatedly failed at one of its steps, such as logging in, and never succeeded at it.
+   * Whether a client program has repeatedly failed in one of its callbacks, such as logging in, and never succeeded in
+   * it.
    */
   readonly hasBrokenClient: boolean;
   readonly isAgreementUntested: boolean;
@@ -130,7 +133,7 @@ interface RunDecisions {
   readonly recorded: readonly RecordedDecision[];
   /** The choices that followed from the state of the run, such as which node "crash the leader" hit. */
   readonly determined: readonly RecordedDecision[];
-  /** A case that repeats the run without a seed, and has only recorded steps. */
+  /** A case that repeats the run without a seed, and has only recorded actions. */
   readonly case: Case;
 }
 
@@ -183,7 +186,7 @@ export function detailsOf(execution: Execution, { keepsTrace }: RunOptions): Run
     hasStableCopies: (checker.storedFirst?.checkedCount ?? 0) > 0,
     operations: execution.operations,
     faultRules: nemesis.labels.map((label, rule) => ({ label, count: itemAt(nemesis.faultCounts, rule) })),
-    stepsWithoutConnection: nemesis.stepsWithoutConnection,
+    faultsWithoutConnection: nemesis.faultsWithoutConnection,
     injectedFaults: nemesis.injectedFaults,
     attack: undefined,
     arrivedMessages: checker.messages.queries.arrivedMessages(),

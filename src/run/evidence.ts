@@ -4,10 +4,10 @@ import type { NodeId } from '../contract/index.ts';
 import type { SourceLine } from '../simulator/index.ts';
 
 /** One event of a run, in words. */
-export interface TimelineStep {
+export interface TimelineRow {
   readonly atUs: number;
   readonly event: number;
-  /** Such as `server`, `c1 → server` or `redis, app`. Empty if the step has no node. */
+  /** Such as `server`, `c1 → server` or `redis, app`. Empty if the row has no node. */
   readonly actor: string;
   /** Follows the actor, such as `loses power` or `POST /general c1-1`. */
   readonly text: string;
@@ -16,7 +16,7 @@ export interface TimelineStep {
   readonly mark?: 'fault' | 'violation' | undefined;
   /** The node of the event, and the other end of its packet. */
   readonly nodes?: readonly NodeId[] | undefined;
-  /** @internal The index of this step's entry in the trace. */
+  /** @internal The index of this row's entry in the trace. */
   readonly index?: number | undefined;
 }
 
@@ -25,7 +25,7 @@ export interface Ranked {
   readonly rank: number;
 }
 
-export interface RankedStep extends TimelineStep, Ranked {
+export interface RankedRow extends TimelineRow, Ranked {
   /** In a race: 0 for the held operation, and 1 for the other one. A row without a column has the whole width. */
   readonly column?: number | undefined;
   readonly isDuringHold?: boolean | undefined;
@@ -57,7 +57,7 @@ export interface Evidence {
   /** Replaces `paths`. The rows of its columns are part of `steps`. */
   readonly race?: RaceHeading | undefined;
   /** What else happened, in order of time. */
-  readonly steps: readonly RankedStep[];
+  readonly steps: readonly RankedRow[];
   readonly custody: readonly (Custody & Ranked)[];
   readonly connections: readonly (ConnectionNote & Ranked)[];
   /** The states of the replicas, if the finding comes from a conflict between them. */
@@ -75,7 +75,7 @@ export interface PathTable {
   /** Such as `c1-1` and `c1-2`, or `1st copy` and `2nd copy`. */
   readonly columns: readonly string[];
   /** A row describes its last step that has happened. Each cell is a time, a word such as `never`, or empty. */
-  readonly rows: readonly (TimelineStep & { readonly cells: readonly string[] })[];
+  readonly rows: readonly (TimelineRow & { readonly cells: readonly string[] })[];
 }
 
 /** When a message entered and left the files or the `state()` of a node. */
@@ -88,7 +88,7 @@ export interface Custody {
 /** A fact about a connection that has ended, with the requests that it concerns. */
 export interface ConnectionNote {
   readonly text: string;
-  readonly requests: readonly TimelineStep[];
+  readonly requests: readonly TimelineRow[];
 }
 
 export interface CodeFrame {

@@ -10,7 +10,7 @@ export {
   type RunNode,
   traceOf,
 } from './details.ts';
-export type { Evidence, TimelineStep } from './evidence.ts';
+export type { Evidence, TimelineRow } from './evidence.ts';
 export type { Focus } from './focus.ts';
 export { type RunInProgress, takeAbortedRun, withWatcher } from './in-progress.ts';
 export type { SelfCheck } from './non-determinism.ts';

@@ -1,10 +1,10 @@
 /**
  * Turns a run into a case that lists each operation and fault with its time. Such a case needs no workload, test or
- * adversary, so its steps can be removed one by one.
+ * adversary, so its actions can be removed one by one.
  */
 import { getOrCreate } from '../base/maps.ts';
+import { overridesOf } from '../scenario/actions.ts';
 import { type Case, isRepeated, originOf, type RecordedFault, type RecordedOperation } from '../scenario/index.ts';
-import { overridesOf } from '../scenario/steps.ts';
 import type { FaultChoice } from '../scenario/types.ts';
 import { fraction } from '../scenario/values/units.ts';
 import { type Decision, faultName, idOf, isOfFault, type Override } from '../simulator/random/index.ts';
@@ -25,7 +25,7 @@ export function recordedCaseOf(execution: Execution): Case {
     value,
   }));
   const overrides = [...drawn, ...nemesis.extensions.lengths, ...nemesis.chosenFaults.overrides];
-  return { ...withRecordedSteps(execution, overrides, simulator.nowUs), seed: undefined };
+  return { ...withRecordedActions(execution, overrides, simulator.nowUs), seed: undefined };
 }
 
 /**
@@ -36,17 +36,17 @@ export function recordedAttackOf(execution: Execution): Case | undefined {
   const { nemesis, case: given } = execution;
   if (!nemesis.hasAdversary || given.tests.length > 0) return undefined;
   const overrides = [...given.pins, ...given.faults.flatMap(overridesOf), ...nemesis.chosenFaults.overrides];
-  return withRecordedSteps(execution, overrides, Number.POSITIVE_INFINITY);
+  return withRecordedActions(execution, overrides, Number.POSITIVE_INFINITY);
 }
 
 /** Of several `overrides` of one decision, the last counts. Operations after `untilUs` are left out. */
-function withRecordedSteps(execution: Execution, overrides: readonly Override[], untilUs: number): Case {
+function withRecordedActions(execution: Execution, overrides: readonly Override[], untilUs: number): Case {
   const { case: given, simulator, nemesis, phases, operations, chaosEndUs } = execution;
   const pins: Override[] = [];
   const choices = new Map<string, FaultChoice[]>();
   for (const override of new Map(overrides.map((each) => [idOf(each.decision), each])).values()) {
     const { decision, value } = override;
-    if (isReplacedBySteps(decision)) continue;
+    if (isReplacedByActions(decision)) continue;
     if (isOfFault(decision)) {
       const { fault, what, part } = decision;
       getOrCreate(choices, faultName(fault), () => []).push({ what, ...(part !== undefined && { part }), value });
@@ -71,16 +71,16 @@ function withRecordedSteps(execution: Execution, overrides: readonly Override[],
 }
 
 /** Whether the decision is about the workload or the time of a fault. */
-function isReplacedBySteps(decision: Decision): boolean {
+function isReplacedByActions(decision: Decision): boolean {
   return decision.about === 'workload' || (isOfFault(decision) && ['gap', 'delay', 'happens'].includes(decision.what));
 }
 
 /** Other code may leave a random fault without a target, so a run requires only the other faults. */
-function recordedFaultOf({ step, fault, when }: InjectedFault, choices: readonly FaultChoice[]): RecordedFault {
-  const { trips, through, ...rule } = step;
+function recordedFaultOf({ action, fault, when }: InjectedFault, choices: readonly FaultChoice[]): RecordedFault {
+  const { trips, through, ...rule } = action;
   return {
     ...rule,
-    timing: { kind: 'recorded', origin: originOf(step.timing), nth: fault.nth, when, choices },
-    atLeast: isRepeated(step.timing) ? { count: 0, ofPpm: fraction.max } : undefined,
+    timing: { kind: 'recorded', origin: originOf(action.timing), nth: fault.nth, when, choices },
+    atLeast: isRepeated(action.timing) ? { count: 0, ofPpm: fraction.max } : undefined,
   };
 }

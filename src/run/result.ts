@@ -13,7 +13,7 @@ import {
 } from '../judge/index.ts';
 import type { ModelPlan } from '../scenario/model.ts';
 import type { NodeOutput, RealUsage, RootCause, SparedVolume } from '../simulator/index.ts';
-import type { Evidence, Needs, TimelineStep } from './evidence.ts';
+import type { Evidence, Needs, TimelineRow } from './evidence.ts';
 
 /** The part of a result that reports need. */
 export type ReportedFacts = Pick<
@@ -30,7 +30,7 @@ export interface RunReport extends ReportedFacts {
   /** Set only for the run of a shrunk failure. */
   readonly needs?: Needs | undefined;
   /** All events of the evidence, for pictures. Without a finding: the faults, and the messages sent around them. */
-  readonly timeline: readonly TimelineStep[];
+  readonly timeline: readonly TimelineRow[];
 }
 
 export interface FailureReport extends RunReport {
@@ -392,7 +392,7 @@ export interface BusiestNode {
   readonly busyPpm: number;
 }
 
-/** Counters over time. Each series has at most 256 steps, so a longer run has longer steps. */
+/** Counters over time. Each series has at most 256 buckets, so a longer run has longer buckets, of `stepUs` each. */
 export interface RunSeries {
   readonly endUs: number;
   /** In the order of their starts. Random faults of single packets are left out. */
@@ -417,7 +417,7 @@ export interface FaultBand {
 
 export interface LatencySeries {
   readonly stepUs: number;
-  /** Each point has the deliveries of the messages that were sent in the step from `sentUs` on. None is empty. */
+  /** Each point has the deliveries of the messages that were sent in the bucket from `sentUs` on. None is empty. */
   readonly points: readonly { readonly sentUs: number; readonly count: number; readonly latencyUs: Percentiles }[];
 }
 
@@ -431,11 +431,11 @@ export interface TierLoad {
   readonly name: string;
   readonly nodes: number;
   /**
-   * - `busy-ppm`, with a capacity: the highest utilisation of any of its nodes, in any second that overlaps the step.
-   * - `packets`: the packets that all its nodes sent in the step, plus those that were sent to them.
+   * - `busy-ppm`, with a capacity: the highest utilisation of any of its nodes, in any second that overlaps the bucket.
+   * - `packets`: the packets that all its nodes sent in the bucket, plus those that were sent to them.
    */
   readonly unit: 'busy-ppm' | 'packets';
-  /** One for each step, from time 0 to the end of the run. */
+  /** One for each bucket, from time 0 to the end of the run. */
   readonly values: readonly number[];
 }
 

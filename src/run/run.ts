@@ -7,10 +7,10 @@ import { groupOf, hasServersBesidePeers, neverFails } from '../contract/groups.t
 import { nameOfReceiver } from '../contract/guarantees.ts';
 import { changeKinds, type Violation } from '../contract/index.ts';
 import { type Finding, judgeRun, type ReachedLimit } from '../judge/index.ts';
+import { locatedActions } from '../scenario/actions.ts';
 import { classOfFault } from '../scenario/fault-catalogue.ts';
 import { mayHaveCallback } from '../scenario/faults/kinds/handler.ts';
 import { clientNumber, type FaultClass, formatDuration } from '../scenario/index.ts';
-import { locatedSteps } from '../scenario/steps.ts';
 import { describeFullMemory, type SimNode } from '../simulator/index.ts';
 import { describeSeed } from '../simulator/random/index.ts';
 import { faultBandsOf } from './counters/fault-bands.ts';
@@ -229,7 +229,7 @@ const neededClients: Partial<Record<FaultClass, { text: string; remedy: string; 
 
 /** Rejects the faults whose target is not the kind of client that they need. */
 function rejectUnfitTargets({ scenario, simulator, nemesis }: Execution): void {
-  for (const [rule, path] of locatedSteps(scenario, 'faults')) {
+  for (const [rule, path] of locatedActions(scenario, 'faults')) {
     const faultClass = classOfFault(rule.verb);
     const needed = faultClass && neededClients[faultClass];
     if (needed === undefined || !('target' in rule)) continue;

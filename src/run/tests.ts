@@ -6,6 +6,7 @@
 import { operationsOf, type TestPlan } from '../scenario/index.ts';
 import { lostDataCounters } from '../simulator/index.ts';
 import type { TimedOperation } from '../simulator/random/index.ts';
+import { runCoroutine } from './coroutine.ts';
 import { ChangeLog } from './counters/statistics.ts';
 import { type AfterTestOptions, awaitTimeToHeal, recoverBetweenTests } from './recovery/after-test.ts';
 import { Probes } from './recovery/probes.ts';
@@ -13,7 +14,6 @@ import type { TestResult } from './result.ts';
 import type { ScriptContext } from './script/context.ts';
 import { type PhaseStart, ScriptRun } from './script/script-run.ts';
 import { ScriptWatch } from './script/watch.ts';
-import { runSteps } from './steps.ts';
 import { isRequest, ScriptedOperations } from './workload/scripted.ts';
 
 export interface TestsOptions extends AfterTestOptions, Pick<ScriptContext, 'scenario' | 'nodeId'> {
@@ -167,12 +167,12 @@ export class Tests {
     const options = this.#options;
     const { simulator, tests } = options;
     if (this.#begun.length === tests.length) {
-      runSteps(simulator, awaitTimeToHeal(options), this.#onEnd);
+      runCoroutine(simulator, awaitTimeToHeal(options), this.#onEnd);
       return;
     }
     const requests = { perform: this.#perform };
     const createProbes = () => new Probes({ ...options, requests });
-    runSteps(simulator, recoverBetweenTests(options, createProbes), (hasRecovered) => {
+    runCoroutine(simulator, recoverBetweenTests(options, createProbes), (hasRecovered) => {
       begun.hasRecovered = hasRecovered;
       const { messages } = options.checker;
       if (hasRecovered && !messages.hasViolation && !messages.queries.hasDeclaredLosses) this.passedCount++;

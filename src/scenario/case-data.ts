@@ -6,6 +6,16 @@
 import { z } from 'zod';
 import { inputLimits } from '../base/limits.ts';
 import { completeGuarantees } from '../contract/index.ts';
+import {
+  printOperation,
+  printRequest,
+  printScheduledFault,
+  printTest,
+  scheduledFaultSchema,
+  scheduledOperationSchema,
+  testSchema,
+} from './action-data.ts';
+import { faultsOf, isRecordedOperation, operationsOf } from './actions.ts';
 import { type Case, findBrokenInvariant } from './case.ts';
 import { checkChanges } from './check-changes.ts';
 import { decisionSchema } from './decision-schema.ts';
@@ -18,16 +28,6 @@ import { targetsOf } from './rule-targets.ts';
 import { sections } from './schema.ts';
 import { formatDate } from './start-date.ts';
 import { sourceOf } from './stated.ts';
-import {
-  faultStepSchema,
-  operationStepSchema,
-  printFaultStep,
-  printOperation,
-  printRequest,
-  printTest,
-  testSchema,
-} from './step-data.ts';
-import { faultsOf, isRecordedOperation, operationsOf } from './steps.ts';
 import { findExcessOfRooms, membersSchema, retentionSchema, roomName } from './topology.ts';
 import { addIssue, count, flag, list, mapOf, mapping, quantity, sortedEntries } from './values/fields.ts';
 import { formatHistory } from './values/history.ts';
@@ -57,7 +57,7 @@ export function printCase(given: Case): Data {
     'heal-at': healAtUs === undefined ? undefined : formatDuration(healAtUs),
     'last-message-number': given.lastMessageNumber || undefined,
     operations: given.operations.map(printOperation),
-    faults: given.faults.map(printFaultStep),
+    faults: given.faults.map(printScheduledFault),
     tests: given.tests.map(printTest),
     pins: given.pins,
   };
@@ -217,8 +217,8 @@ const caseKeys = mapping({
   drawn: flag().optional(),
   'heal-at': quantity(duration).optional(),
   'last-message-number': count(0, Number.MAX_SAFE_INTEGER).optional(),
-  operations: list('operations', operationStepSchema).prefault([]),
-  faults: list('faults', faultStepSchema).prefault([]),
+  operations: list('operations', scheduledOperationSchema).prefault([]),
+  faults: list('faults', scheduledFaultSchema).prefault([]),
   tests: list('tests', testSchema).prefault([]),
   pins: list('pins', mapping({ decision: decisionSchema, value: z.union([z.int(), z.string()]) })).prefault([]),
 });
@@ -260,21 +260,21 @@ export const caseSchema: z.ZodType<Case> = caseKeys.transform((input, context) =
   const { rooms = [], members = 'all', clients = 0 } = topology;
   const excessOfRooms = findExcessOfRooms({ rooms, members, clients });
   if (excessOfRooms !== undefined) addIssue(context, excessOfRooms, ['topology', 'rooms']);
-  const planned = operationsOf(parsed).map((step) => (isRecordedOperation(step) ? undefined : step));
+  const planned = operationsOf(parsed).map((action) => (isRecordedOperation(action) ? undefined : action));
   const excess = findExcessOfMessages(workload, planned);
   if (excess !== undefined) addIssue(context, excess);
-  const problem = findBrokenInvariant(parsed) ?? findInvalidStep(parsed);
+  const problem = findBrokenInvariant(parsed) ?? findInvalidAction(parsed);
   if (problem !== undefined) addIssue(context, { problem });
   return parsed;
 });
 
 /** The mistakes of an edited case that a run does not look for. */
-function findInvalidStep(given: Case): string | undefined {
-  for (const step of faultsOf(given)) {
-    const isChosen = targetsOf(step).some(([{ kind }]) => kind === 'chosen');
-    if (isChosen && originOf(step.timing) !== 'adversary')
+function findInvalidAction(given: Case): string | undefined {
+  for (const action of faultsOf(given)) {
+    const isChosen = targetsOf(action).some(([{ kind }]) => kind === 'chosen');
+    if (isChosen && originOf(action.timing) !== 'adversary')
       return 'only a fault of the adversary has the target "chosen"';
   }
-  const planned = given.operations.map((step) => (isRecordedOperation(step) ? undefined : step));
+  const planned = given.operations.map((action) => (isRecordedOperation(action) ? undefined : action));
   return checkChanges(planned, sourceOf({}, '', undefined))[0]?.message;
 }

@@ -1,13 +1,13 @@
 /**
  * A run is a system and a case. The system is the code under test, with its settings and topology. The case is all
- * else: the seed, the claims, the rooms with their members, the environment, the steps, and each size or setting that
+ * else: the seed, the claims, the rooms with their members, the environment, the actions, and each size or setting that
  * was drawn or shrunk. A case is plain data, and names no file, command or variable.
  */
 import { assert } from '../base/assert.ts';
 import type { Override } from '../simulator/random/index.ts';
-import { highestNumberIn, type NumberedSteps, withMessageNumbers } from './message-numbers.ts';
+import { faultsOf, nameOfFault, type ScheduledFault } from './actions.ts';
+import { highestNumberIn, type NumberedActions, withMessageNumbers } from './message-numbers.ts';
 import { expandProgramsInRegions, resolveTargets } from './programs.ts';
-import { type FaultStep, faultsOf, nameOfStep } from './steps.ts';
 import { resolveMembers, type StatedTopology } from './topology.ts';
 import type { Scenario } from './types.ts';
 
@@ -30,7 +30,7 @@ type OwnKey =
 /** @internal */
 export interface Case
   extends Omit<Scenario, OwnKey | 'seed' | 'topology' | 'settings'>,
-    Pick<NumberedSteps, 'lastMessageNumber'> {
+    Pick<NumberedActions, 'lastMessageNumber'> {
   /** Fixed decisions about packets, disks, clocks and threads. A recorded fault has its own, in `choices`. */
   readonly pins: readonly Override[];
   /**
@@ -85,7 +85,7 @@ export function withCase(scenario: Scenario, given: Case, tiers: readonly string
   return {
     ...scenario,
     ...stated,
-    ...(groups.length > 0 && mapFaults(given, (step) => resolveTargets(step, groups))),
+    ...(groups.length > 0 && mapFaults(given, (action) => resolveTargets(action, groups))),
     chaos: undefined,
     statedTopology,
     topology,
@@ -101,7 +101,7 @@ export function withCase(scenario: Scenario, given: Case, tiers: readonly string
 /** Replaces each fault of the case, also inside its tests. */
 export function mapFaults(
   { faults, tests }: Pick<Case, 'faults' | 'tests'>,
-  change: (step: FaultStep) => FaultStep,
+  change: (action: ScheduledFault) => ScheduledFault,
 ): Pick<Case, 'faults' | 'tests'> {
   return {
     faults: faults.map(change),
@@ -114,7 +114,7 @@ export function mapFaults(
 
 /** Keeps the faults whose names pass the filter, also inside the tests. */
 export function withOnlyFaults(given: Case, isKept: (name: string) => boolean): Case {
-  const kept = (steps: readonly FaultStep[]) => steps.filter((step) => isKept(nameOfStep(step)));
+  const kept = (actions: readonly ScheduledFault[]) => actions.filter((action) => isKept(nameOfFault(action)));
   const tests = given.tests.map(({ name, phases }) => ({
     name,
     phases: phases.map((phase) => ({ ...phase, faults: kept(phase.faults) })),
@@ -124,14 +124,14 @@ export function withOnlyFaults(given: Case, isKept: (name: string) => boolean): 
 
 /** Describes the first invariant of cases that is broken, or returns undefined. */
 export function findBrokenInvariant(given: Case): string | undefined {
-  const names = faultsOf(given).map(nameOfStep);
+  const names = faultsOf(given).map(nameOfFault);
   if (new Set(names).size < names.length) return 'two faults have the same id';
   if (new Set(given.tests.map(({ name }) => name)).size < given.tests.length) return 'two tests have the same name';
   if (given.faults.some(({ through }) => through !== undefined)) return 'a fault outside a test lasts through a phase';
   if (highestNumberIn(given) > given.lastMessageNumber) return 'a message has a number above `last-message-number`';
   for (const { name, phases } of given.tests) {
     for (const [index, { faults }] of phases.entries()) {
-      const isOutside = ({ through = index + 1 }: FaultStep) => through <= index || through > phases.length;
+      const isOutside = ({ through = index + 1 }: ScheduledFault) => through <= index || through > phases.length;
       if (faults.some(isOutside)) return `a fault of ${name} lasts through a phase that does not follow it`;
       if (faults.some(({ timing }) => timing.kind === 'adversary')) return `the adversary attacks only ${name}`;
     }

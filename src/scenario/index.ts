@@ -1,6 +1,22 @@
 /** Reads and checks scenario files. */
 
 export {
+  awaitsOwnMessages,
+  faultsOf,
+  isRecordedFault,
+  isRecordedOperation,
+  nameOfFault,
+  operationsOf,
+  type PhaseEnd,
+  type PhasePlan,
+  type RecordedFault,
+  type RecordedOperation,
+  type ScheduledFault,
+  type ScheduledOperation,
+  type TestPlan,
+  withIds,
+} from './actions.ts';
+export {
   type Case,
   caseOf,
   isKeyOfRooms,
@@ -25,22 +41,6 @@ export {
 export { targetsOf, triggerEventsOf } from './rule-targets.ts';
 export { describeKeys, type KeyDescription, scenarioKeys, scenarioSchema, seedError } from './schema.ts';
 export { formatDate, startDateHint } from './start-date.ts';
-export {
-  awaitsOwnMessages,
-  type FaultStep,
-  faultsOf,
-  isRecordedFault,
-  isRecordedOperation,
-  nameOfStep,
-  type OperationStep,
-  operationsOf,
-  type PhaseEnd,
-  type PhasePlan,
-  type RecordedFault,
-  type RecordedOperation,
-  type TestPlan,
-  withIds,
-} from './steps.ts';
 export type * from './types.ts';
 export { isRepeated, originOf } from './values/timing.ts';
 export { formatDuration } from './values/units.ts';

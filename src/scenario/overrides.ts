@@ -35,7 +35,7 @@ function applyOverride(source: SourceDocument, setting: string): ScenarioError |
 
   const path: (string | number)[] = [];
   let node = source.nodeAt(path);
-  for (const step of pathText.split('.')) {
+  for (const segment of pathText.split('.')) {
     if (path.length > 0) {
       const parent = node;
       node = source.nodeAt(path);
@@ -47,13 +47,13 @@ function applyOverride(source: SourceDocument, setting: string): ScenarioError |
     }
     if (isSeq(node)) {
       const entries = node.items.length;
-      if (!/^\d{1,6}$/.test(step) || Number(step) >= entries) {
-        return errorHere(`"${path.join('.')}" has no entry ${step}`, `it has ${entries}, counted from 0`);
+      if (!/^\d{1,6}$/.test(segment) || Number(segment) >= entries) {
+        return errorHere(`"${path.join('.')}" has no entry ${segment}`, `it has ${entries}, counted from 0`);
       }
     } else if (!isMap(node)) {
-      return errorHere(`"${path.join('.')}" is ${quoteValue(node?.toJS(source.document))}: it has no "${step}"`);
+      return errorHere(`"${path.join('.')}" is ${quoteValue(node?.toJS(source.document))}: it has no "${segment}"`);
     }
-    path.push(isSeq(node) ? Number(step) : step);
+    path.push(isSeq(node) ? Number(segment) : segment);
   }
   source.setOrigin(value, origin);
   setChild(node, lastOf(path), value);
@@ -86,8 +86,8 @@ function readValue(text: string, origin: string): Node | ScenarioError {
   return source.document.contents ?? missingValueError;
 }
 
-function setChild(parent: Node | undefined, step: string | number, value: Node): void {
-  if (isMap(parent) || isSeq(parent)) parent.set(step, value);
+function setChild(parent: Node | undefined, segment: string | number, value: Node): void {
+  if (isMap(parent) || isSeq(parent)) parent.set(segment, value);
 }
 
 function isEmpty(node: Node | undefined): boolean {

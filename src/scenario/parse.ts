@@ -3,6 +3,7 @@
 import { isMap, isScalar } from 'yaml';
 import { z } from 'zod';
 import { completeGuarantees } from '../contract/index.ts';
+import { withIds } from './actions.ts';
 import { checkNames, type KnownNames, type ParseOptions } from './check-names.ts';
 import { checkKeysOfSystem, checkPrograms, checkProgramsOrProtocol } from './check-programs.ts';
 import { checkSections } from './checks.ts';
@@ -18,7 +19,6 @@ import { fileSchema, sections } from './schema.ts';
 import { describeIssues } from './schema-errors.ts';
 import { type Path, readSource, SourceDocument, toPlainData } from './source.ts';
 import { type Source, sourceOf, valueAt } from './stated.ts';
-import { withIds } from './steps.ts';
 import { resolveMembers } from './topology.ts';
 import type { Scenario, UncheckedScenario } from './types.ts';
 import { isMapping, sortedEntries } from './values/fields.ts';

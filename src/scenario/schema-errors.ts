@@ -12,7 +12,7 @@ export function describeIssues(error: z.ZodError, source: Source | SourceDocumen
   const missing: Path[] = [];
   const misspelled: Path[] = [];
   for (const issue of error.issues) {
-    const path = issue.path.map((step) => (typeof step === 'number' ? step : String(step)));
+    const path = issue.path.map((segment) => (typeof segment === 'number' ? segment : String(segment)));
     const { remedy, aboutKey, unknownKeys } = issueDetails(issue);
     for (const key of unknownKeys ?? []) {
       // Computing a "did you mean" hint is slow, so skip it for errors beyond `maxErrors`, which are not printed.
@@ -55,5 +55,5 @@ function unknownKey(path: Path, allowed: readonly string[], source: Source | Sou
 }
 
 function samePath(one: Path, other: Path): boolean {
-  return one.length === other.length && one.every((step, index) => step === other[index]);
+  return one.length === other.length && one.every((segment, index) => segment === other[index]);
 }

@@ -124,9 +124,9 @@ export class SourceDocument {
   /** The node at a path, aliases followed. */
   nodeAt(path: Path): Node | undefined {
     let node = this.#resolveAlias(this.document.contents);
-    for (const step of path) {
-      if (isMap(node)) node = this.#resolveAlias(pairOf(node, step)?.value);
-      else node = isSeq(node) && typeof step === 'number' ? this.#resolveAlias(node.items[step]) : undefined;
+    for (const segment of path) {
+      if (isMap(node)) node = this.#resolveAlias(pairOf(node, segment)?.value);
+      else node = isSeq(node) && typeof segment === 'number' ? this.#resolveAlias(node.items[segment]) : undefined;
     }
     return node;
   }
@@ -153,16 +153,16 @@ export class SourceDocument {
     let nodeOrAlias: unknown = this.document.contents;
     let node = this.#resolveAlias(nodeOrAlias);
     let location = this.#startOf(node) ?? this.locationAt(0);
-    for (const [index, step] of path.entries()) {
+    for (const [index, segment] of path.entries()) {
       if (isMap(node)) {
-        const pair = pairOf(node, step);
+        const pair = pairOf(node, segment);
         if (pair === undefined) return location;
         nodeOrAlias = pair.value;
         const keyLocation = this.#cliLocationOf(nodeOrAlias) ?? this.#startOf(pair.key);
         const wantsKey = (pointsAtKey && index === path.length - 1) || !hasValue(nodeOrAlias);
         location = (wantsKey ? undefined : this.#startOf(nodeOrAlias)) ?? keyLocation ?? location;
-      } else if (isSeq(node) && typeof step === 'number' && step < node.items.length) {
-        nodeOrAlias = node.items[step];
+      } else if (isSeq(node) && typeof segment === 'number' && segment < node.items.length) {
+        nodeOrAlias = node.items[segment];
         location = this.#startOf(nodeOrAlias) ?? location;
       } else {
         return location;

@@ -23,9 +23,9 @@ export function sourceOf(data: unknown, file: string, document: Locator | undefi
 
 export function valueAt(data: unknown, path: Path): unknown {
   let value = data;
-  for (const step of path) {
-    if (typeof value !== 'object' || value === null || !Object.hasOwn(value, step)) return undefined;
-    value = Reflect.get(value, step);
+  for (const segment of path) {
+    if (typeof value !== 'object' || value === null || !Object.hasOwn(value, segment)) return undefined;
+    value = Reflect.get(value, segment);
   }
   return value;
 }

@@ -4,9 +4,9 @@
  */
 import type { z } from 'zod';
 import type { Deadlines, Guarantees } from '../contract/index.ts';
+import type { Actions } from './actions.ts';
 import type { ModelPlan } from './model.ts';
 import type { fileSchema } from './schema.ts';
-import type { Steps } from './steps.ts';
 import type { StatedTopology, TopologyPlan } from './topology.ts';
 import type { WorkloadPlan } from './workload.ts';
 
@@ -33,7 +33,7 @@ export type UncheckedScenario = Partial<Omit<Sections, EntryLists>> & {
 
 /**
  * A scenario with every default filled in: a system and a case, which `case.ts` takes apart and joins. Times are in
- * microseconds, and fractions in parts per million. A file states neither tests nor recorded steps.
+ * microseconds, and fractions in parts per million. A file states neither tests nor recorded actions.
  */
 export interface Scenario
   extends Omit<
@@ -48,7 +48,7 @@ export interface Scenario
       | 'topology'
       | 'workload'
     >,
-    Steps {
+    Actions {
   readonly name: string;
   readonly summary: string;
   readonly protocol: string;
@@ -64,7 +64,7 @@ export interface Scenario
   /** For programs, `deliveryUs` is checked only if the file sets it. */
   readonly deadlines: Deadlines & { readonly hasDeliveryDeadline?: true };
   readonly atLeast: Sections['at-least'];
-  /** Ends the faults at this time of the workload, and cancels later steps. Default: after the last step. */
+  /** Ends the faults at this time of the workload, and cancels later actions. Default: after the last action. */
   readonly healAtUs?: number | undefined;
   /** Set if `chaos` has generated the case. */
   readonly isDrawn?: true;

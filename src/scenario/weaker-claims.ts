@@ -2,11 +2,11 @@
 import { formatOrder } from '../contract/guarantees.ts';
 import { type Guarantees, guaranteeValues } from '../contract/index.ts';
 import { modelValues } from '../contract/model.ts';
+import { nameOfFault } from './actions.ts';
 import { allowedClasses } from './chaos.ts';
 import { randomFaultRates } from './fault-catalogue.ts';
 import { hasWrongClocks } from './fault-classes.ts';
 import type { ModelPlan } from './model.ts';
-import { nameOfStep } from './steps.ts';
 import type { Scenario } from './types.ts';
 import { formatHistory } from './values/history.ts';
 
@@ -42,7 +42,7 @@ function faultNamesOf(scenario: Scenario): readonly string[] {
     return operation.kind === 'disconnect' ? `disconnect of ${node}` : [];
   });
   return [
-    ...scenario.faults.map(nameOfStep),
+    ...scenario.faults.map(nameOfFault),
     ...new Set(ofOperations),
     ...randomFaultRates(scenario).flatMap(([name, ppm]) => (ppm > 0 ? `random ${name}` : [])),
     ...(hasWrongClocks(scenario) ? ['wrong clocks'] : []),

@@ -5,7 +5,7 @@ import { countSchema, textsSchema } from './totals/schemas.ts';
 
 const sourceLineSchema = z.object({ file: z.string(), line: countSchema });
 
-export const stepSchema = z.object({
+export const timelineRowSchema = z.object({
   atUs: countSchema,
   event: countSchema,
   actor: z.string().describe('such as `server`, or `c1 → server`'),
@@ -23,7 +23,7 @@ export const raceSchema = z.object({
   columns: textsSchema.describe('the held operation, and the other one'),
 });
 
-export const raceStepFields = {
+export const raceRowFields = {
   column: countSchema.optional().describe('in a race: the operation to which the step belongs, from 0'),
   isDuringHold: z.boolean().optional(),
 };
@@ -60,13 +60,13 @@ export const evidenceSchema = z.object({
   paths: z
     .object({
       columns: textsSchema,
-      rows: z.array(stepSchema.extend({ cells: textsSchema })),
+      rows: z.array(timelineRowSchema.extend({ cells: textsSchema })),
     })
     .optional(),
   race: raceSchema.optional(),
-  steps: z.array(stepSchema.extend({ ...ranked, ...raceStepFields })),
+  steps: z.array(timelineRowSchema.extend({ ...ranked, ...raceRowFields })),
   custody: z.array(custodySchema.extend(ranked)),
-  connections: z.array(z.object({ text: z.string(), requests: z.array(stepSchema), ...ranked })),
+  connections: z.array(z.object({ text: z.string(), requests: z.array(timelineRowSchema), ...ranked })),
   stateTable: stateTableSchema.optional(),
   codeFrame: codeFrameSchema.optional(),
   fix: z.string().optional(),

@@ -4,7 +4,7 @@ import { z } from 'zod';
 import { guaranteeValues } from '../contract/index.ts';
 import { entryWaivers } from '../judge/gate.ts';
 import { faultClasses } from '../scenario/index.ts';
-import { evidenceSchema, stepSchema } from './evidence-schema.ts';
+import { evidenceSchema, timelineRowSchema } from './evidence-schema.ts';
 import { failureSchema, needsSchema } from './failures/file-schema.ts';
 import {
   findingKeySchema,
@@ -42,7 +42,7 @@ const failureReportSchema = z.object({
   questions: questionsSchema,
   finding: findingSchema,
   findings: z.array(findingSchema),
-  timeline: z.array(stepSchema),
+  timeline: z.array(timelineRowSchema),
   evidence: evidenceSchema.optional(),
   needs: needsSchema.optional(),
   stuck: z.looseObject({ cause: z.string(), nodes: textsSchema, output: outputSchema }).nullable(),

@@ -30,7 +30,7 @@ export function testedCodeOf(prepared: PreparedScenario, filesRead: ReadonlySet<
   const base = realpathSync(folder);
   const parents = new Set(
     Object.keys(files)
-      .flatMap(stepsTo)
+      .flatMap(segmentsOf)
       .map(({ parent }) => resolve(base, parent)),
   );
   const folders = folderListings([...filesRead, ...parents], folder);
@@ -61,11 +61,13 @@ function filesAbsentFrom(lister: TestedCode, reader: TestedCode): readonly strin
   const listings = new Map(
     Object.entries(lister.folders).map(([path, names]) => [path, new Set(namesOfListing(names))]),
   );
-  const isAbsent = ({ parent, name }: Step) => listings.get(parent)?.has(name) === false;
-  return Object.keys(reader.files).filter((path) => !Object.hasOwn(lister.files, path) && stepsTo(path).some(isAbsent));
+  const isAbsent = ({ parent, name }: PathSegment) => listings.get(parent)?.has(name) === false;
+  return Object.keys(reader.files).filter(
+    (path) => !Object.hasOwn(lister.files, path) && segmentsOf(path).some(isAbsent),
+  );
 }
 
-interface Step {
+interface PathSegment {
   readonly parent: string;
   readonly name: string;
 }
@@ -74,8 +76,8 @@ interface Step {
  * Splits a path into its segments, each with its parent folder. For a path that starts with `..`, only the last segment
  * is returned, because machines may differ above the scenario's folder.
  */
-function stepsTo(path: string): readonly Step[] {
+function segmentsOf(path: string): readonly PathSegment[] {
   const names = path.split('/');
-  const steps = names.map((name, depth) => ({ parent: posix.join('.', ...names.slice(0, depth)), name }));
-  return names[0] === '..' ? steps.slice(-1) : steps;
+  const segments = names.map((name, depth) => ({ parent: posix.join('.', ...names.slice(0, depth)), name }));
+  return names[0] === '..' ? segments.slice(-1) : segments;
 }

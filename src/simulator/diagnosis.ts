@@ -74,7 +74,7 @@ export interface Diagnosis {
     misuse: Pick<Violation, 'description' | 'where'>,
     isListedSender: boolean,
   ): Mistake | undefined;
-  /** A client program with a step, such as `send`, that keeps failing and has never succeeded. */
+  /** A client program with a callback, such as `send`, that keeps failing and has never succeeded. */
   findBrokenClient(): FailedProgram | undefined;
   /** The names of the programs that have an instance whose start may have failed. */
   unstartedPrograms(): readonly string[];

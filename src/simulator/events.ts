@@ -1,6 +1,6 @@
 /**
  * The kinds of events of a run, in one table: every set of kinds elsewhere is a filter of this table. A trace has two
- * kinds of entries: numbered events, which are handled one at a time, and steps within an event, such as a send.
+ * kinds of entries: numbered events, which are handled one at a time, and effects within an event, such as a send.
  */
 
 interface Traits {
@@ -14,7 +14,7 @@ interface Traits {
 
 export interface EventKind<Name extends string = string> {
   readonly name: Name;
-  /** Identifies the kind in the digest, so it must never change; -1 for a step within an event. */
+  /** Identifies the kind in the digest, so it must never change; -1 for an effect within an event. */
   readonly number: number;
   readonly fault: Traits['fault'];
   readonly endsProcess: boolean;

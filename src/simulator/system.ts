@@ -109,7 +109,7 @@ export interface SystemLayout {
   readonly nextVersion?: Pick<SystemLayout, 'nodes' | 'newDiskReader'> | undefined;
 }
 
-/** The step that client programs may define to create accounts and rooms. Logins wait for it. */
+/** The callback that client programs may define to create accounts and rooms. Logins wait for it. */
 export interface ClientSetup {
   readonly state: SetupState;
   /** The names of all users that may log in. */

@@ -2,9 +2,9 @@
 import { describe, expect, it } from 'vitest';
 import { prepareScenario } from '../../src/api/inputs.ts';
 import type { RunOptions } from '../../src/run/index.ts';
+import { overridesOf } from '../../src/scenario/actions.ts';
 import { caseSchema, printCase } from '../../src/scenario/case-data.ts';
 import type { Case } from '../../src/scenario/index.ts';
-import { overridesOf } from '../../src/scenario/steps.ts';
 import { idOf } from '../../src/simulator/random/index.ts';
 import { overrideOf } from '../support/decisions.ts';
 import { prepareText } from '../support/failures.ts';

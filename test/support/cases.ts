@@ -1,10 +1,10 @@
 /** Builds the parts of a case that no scenario can state. */
 import { defined } from '../../src/base/assert.ts';
+import { testSchema } from '../../src/scenario/action-data.ts';
 import { faultSchema } from '../../src/scenario/faults/index.ts';
-import { type Case, type FaultStep, faultsOf, withIds } from '../../src/scenario/index.ts';
+import { type Case, faultsOf, type ScheduledFault, withIds } from '../../src/scenario/index.ts';
 import { withMessageNumbers } from '../../src/scenario/message-numbers.ts';
 import { withDefaultsOfModel } from '../../src/scenario/model.ts';
-import { testSchema } from '../../src/scenario/step-data.ts';
 
 type Data = Readonly<Record<string, unknown>>;
 
@@ -26,7 +26,7 @@ export interface WrittenPhase {
  * withTests(given, { greet: [{ until: 'delivered', operations: [{ at: '0s', client: 'c1', broadcast: 'general' }] }] });
  */
 export function withTests(given: Case, written: Readonly<Record<string, readonly WrittenPhase[]>>): Case {
-  const earlier: FaultStep[] = [...faultsOf(given)];
+  const earlier: ScheduledFault[] = [...faultsOf(given)];
   const withId = (entry: Data) => {
     const { trips, through, 'in-startup': isInStartup, ...rule } = entry;
     const step = defined(withIds([faultSchema.parse(rule)], earlier)[0], 'a step');
@@ -38,7 +38,7 @@ export function withTests(given: Case, written: Readonly<Record<string, readonly
       name,
       phases: phases.map((each) => ({ ...each, faults: each.faults?.map(withId) })),
     });
-    const ofModel = (step: FaultStep) => ({ ...step, ...withDefaultsOfModel(step, given.model) });
+    const ofModel = (step: ScheduledFault) => ({ ...step, ...withDefaultsOfModel(step, given.model) });
     return { name, phases: test.phases.map((phase) => ({ ...phase, faults: phase.faults.map(ofModel) })) };
   });
   const workload = { ...given.workload, broadcasts: 0 };

@@ -497,8 +497,8 @@ function byStart({ startUs: oneUs = 0 }: Span, { startUs: otherUs = 0 }: Span): 
   return oneUs - otherUs;
 }
 
-function scan(faults: readonly Fault[], first: number, step: 1 | -1, fits: (fault: Fault) => boolean) {
-  for (let index = first; index >= 0 && index < faults.length; index += step) {
+function scan(faults: readonly Fault[], first: number, direction: 1 | -1, fits: (fault: Fault) => boolean) {
+  for (let index = first; index >= 0 && index < faults.length; index += direction) {
     if (fits(itemAt(faults, index))) return faults[index];
   }
   return undefined;

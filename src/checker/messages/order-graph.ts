@@ -38,13 +38,13 @@ export function addEdge(from: MessageRecord, to: MessageRecord): boolean {
 function rerank(from: MessageRecord, to: MessageRecord): boolean {
   const searches = [shiftedRanks(from, to, 1), shiftedRanks(to, from, -1)];
   for (let nth = 0; ; nth++) {
-    const step = itemAt(searches, nth % 2).next();
-    if (!step.done) continue;
-    for (const [message, rank] of step.value ?? []) {
+    const next = itemAt(searches, nth % 2).next();
+    if (!next.done) continue;
+    for (const [message, rank] of next.value ?? []) {
       message.rank = rank;
       message.room.maxRank = Math.max(message.room.maxRank, rank);
     }
-    return step.value !== undefined;
+    return next.value !== undefined;
   }
 }
 

@@ -95,7 +95,7 @@ export class VersionCheck {
       view.shown = version;
       view.sinceUs = atUs;
       if (version === undefined) return [];
-      if (view.floor !== undefined) this.#checkStep(view.floor, version, event);
+      if (view.floor !== undefined) this.#checkNotOlder(view.floor, version, event);
       if (isChange(version) && node !== version.sender) commit(version, event);
       return version;
     });
@@ -297,7 +297,7 @@ export class VersionCheck {
     return dropped.includes(message) && dropped.every(isExplained) ? deletionOf(message) : undefined;
   }
 
-  #checkStep(floor: Version, version: Version, { node, room, seq }: EventOf<'listed'>): void {
+  #checkNotOlder(floor: Version, version: Version, { node, room, seq }: EventOf<'listed'>): void {
     const message = messageOf(version);
     // Without a common clock, it is unknown whether the edit or deletion had been acknowledged by the time of this
     // event.
@@ -311,8 +311,8 @@ export class VersionCheck {
       this.#anomalies.exempt('reverted', message, 'unordered');
       return;
     }
-    const step = `from ${nameOfVersion(floor)} back to ${nameOfVersion(version)}`;
-    const description = `${this.#facts.nameOfNode(node)} took ${nameOfMessage(message.id)} ${step}`;
+    const change = `from ${nameOfVersion(floor)} back to ${nameOfVersion(version)}`;
+    const description = `${this.#facts.nameOfNode(node)} took ${nameOfMessage(message.id)} ${change}`;
     const check = isDeletion(floor) ? 'deletion-reverted' : 'edit-reverted';
     this.#anomalies.add({
       check,

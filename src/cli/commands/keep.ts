@@ -184,9 +184,9 @@ async function tryUntilInterrupt(opened: PreparedFailure, terminal: Terminal) {
   try {
     for (;;) {
       terminal.progress(`${opened.file}  variation ${tried.length + 1}`);
-      const step = interrupts.withInterrupts(() => withErrorsInFile(opened, () => variations.next()));
-      if (step === undefined || step.done) return { tried, isInterrupted: step === undefined };
-      tried.push(step.value);
+      const next = interrupts.withInterrupts(() => withErrorsInFile(opened, () => variations.next()));
+      if (next === undefined || next.done) return { tried, isInterrupted: next === undefined };
+      tried.push(next.value);
     }
   } finally {
     interrupts.stop();

@@ -5,10 +5,10 @@ import type { EventFilter } from '../../explain/trace/event-list.ts';
 import { type ExitCode, exitCodeOf } from '../../judge/exit-codes.ts';
 import { judgementOf } from '../../judge/index.ts';
 import { commandLine, optionFlag } from '../../report/command.ts';
-import { findingJson, stepsJson } from '../../report/json.ts';
+import { findingJson, rowsJson } from '../../report/json.ts';
 import { commandAfterReplay, replaySummary } from '../../report/replay-summary.ts';
 import { summaryText } from '../../report/text.ts';
-import type { TimelineStep } from '../../run/index.ts';
+import type { TimelineRow } from '../../run/index.ts';
 import { duration, readQuantity } from '../../scenario/values/units.ts';
 import { withErrorsInFile } from '../../search/failures/file.ts';
 import { failingReports, type Replay, replay, replayOptionsOf } from '../../search/failures/replay.ts';
@@ -238,7 +238,7 @@ interface ReplayOutput {
   readonly file: string;
   readonly command: string;
   readonly exitCode: ExitCode;
-  readonly listing: readonly TimelineStep[] | undefined;
+  readonly listing: readonly TimelineRow[] | undefined;
 }
 
 function replayJson(replayed: Replay, { file, command, exitCode, listing }: ReplayOutput): object {
@@ -260,7 +260,7 @@ function replayJson(replayed: Replay, { file, command, exitCode, listing }: Repl
     divergence,
     changes,
     counterexample: failure.counterexample ?? null,
-    timeline: stepsJson(listing ?? []),
+    timeline: rowsJson(listing ?? []),
     failures: failingReports(replayed).map((run) => findingJson(run, command)),
   };
 }

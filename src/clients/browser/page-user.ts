@@ -94,8 +94,8 @@ export class PageUser {
     if (opening !== undefined)
       return nowMs < opening.dueMs ? this.#alarm.sleepUntil(opening.dueMs) : this.#opener.reopen(opening);
     if (page === undefined) return this.#alarm.sleepUntil(undefined);
-    if (this.typist.hasSteps)
-      return nowMs < this.typist.dueMs ? this.#alarm.sleepUntil(this.typist.dueMs) : this.typist.performStep(page);
+    if (this.typist.hasInputs)
+      return nowMs < this.typist.dueMs ? this.#alarm.sleepUntil(this.typist.dueMs) : this.typist.performInput(page);
     const { seekingDueMs } = this.#list;
     const isSeekingDue = seekingDueMs !== undefined && nowMs >= seekingDueMs;
     return isSeekingDue ? this.#list.seekStart(page) : this.#alarm.sleepUntil(seekingDueMs);

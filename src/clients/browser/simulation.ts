@@ -15,10 +15,10 @@ export function reasonOf(error: unknown): string {
   return stripVTControlCharacters(error instanceof Error ? error.message : String(error));
 }
 
-export function reportFailure(step: string, error: unknown): void {
+export function reportFailure(callback: string, error: unknown): void {
   const reason = reasonOf(error);
   const stack = error instanceof Error ? error.stack : undefined;
-  if (error instanceof ReferenceError) simulation()?.misused(`has a bug in \`${step}\`: ${reason}`, stack);
-  console.log(`${step} failed: ${reason}`);
-  report({ type: 'failed', step, reason, stack });
+  if (error instanceof ReferenceError) simulation()?.misused(`has a bug in \`${callback}\`: ${reason}`, stack);
+  console.log(`${callback} failed: ${reason}`);
+  report({ type: 'failed', step: callback, reason, stack });
 }

@@ -8,7 +8,7 @@ import type { Tracing } from './tracing.ts';
 import { hideTab, showTab } from './visibility.ts';
 
 /** The time limit of each call of Playwright. Computing takes no virtual time, so a large page needs no more. */
-export const stepLimitMs = 10_000;
+export const callbackLimitMs = 10_000;
 
 export interface TabListener {
   /** Another document has come to the front, or none is left. Its list is empty. */
@@ -105,7 +105,7 @@ export class Tabs {
   async launch(): Promise<void> {
     if (this.#context !== undefined) return;
     const context = await launchChromium(this.#definition);
-    context.setDefaultTimeout(stepLimitMs);
+    context.setDefaultTimeout(callbackLimitMs);
     context.on('close', () => this.#onClose());
     await context.exposeBinding('tuttiSees', ({ page, frame }, sighting) => this.#onSighting(page, frame, sighting));
     await context.addInitScript(watcherScript(this.#definition, this.#followsNewest));

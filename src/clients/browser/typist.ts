@@ -12,7 +12,7 @@ import type { PageDefinition, TypedMessage } from './definition.ts';
 import { whyUnacknowledged } from './selectors.ts';
 import type { ShownEntry } from './sightings.ts';
 import { reportFailure } from './simulation.ts';
-import { stepLimitMs, type Tabs } from './tabs.ts';
+import { callbackLimitMs, type Tabs } from './tabs.ts';
 import { idOf } from './texts.ts';
 
 /** The user types the next message once the previous one is acknowledged, or after this time. */
@@ -20,7 +20,7 @@ const patienceMs = 1_000;
 
 export class Typist {
   readonly #acknowledgements = new Acknowledgements();
-  readonly #steps: ((page: Page) => Promise<void>)[] = [];
+  readonly #inputs: ((page: Page) => Promise<void>)[] = [];
   /** Aborts when the document in front is replaced. */
   #document = new AbortController();
   #dueMs = 0;
@@ -35,17 +35,17 @@ export class Typist {
     this.#alarm = alarm;
   }
 
-  get hasSteps(): boolean {
-    return this.#steps.length > 0;
+  get hasInputs(): boolean {
+    return this.#inputs.length > 0;
   }
 
-  /** The earliest time of the next step, by `performance.now`. */
+  /** The earliest time of the next input, by `performance.now`. */
   get dueMs(): number {
     return this.#dueMs;
   }
 
-  performStep(page: Page): Promise<void> | undefined {
-    return this.#steps.shift()?.(page);
+  performInput(page: Page): Promise<void> | undefined {
+    return this.#inputs.shift()?.(page);
   }
 
   send(text: string): void {
@@ -79,8 +79,8 @@ export class Typist {
     this.#document = new AbortController();
   }
 
-  #type(step: (page: Page) => Promise<void>): void {
-    this.#steps.push(step);
+  #type(input: (page: Page) => Promise<void>): void {
+    this.#inputs.push(input);
     this.#alarm.wake();
   }
 
@@ -89,7 +89,7 @@ export class Typist {
     let timer: NodeJS.Timeout | undefined;
     try {
       await this.#definition.send?.(page, { id: idOf(text), text });
-      timer = setTimeout(() => this.#giveUp(page, text), stepLimitMs);
+      timer = setTimeout(() => this.#giveUp(page, text), callbackLimitMs);
     } catch (error) {
       if (error instanceof Rejected) {
         user.rejected(text, error.message);
@@ -110,24 +110,24 @@ export class Typist {
     user.unknown(text);
     if (this.#hasAcknowledged) return;
     const reason = await whyUnacknowledged(text, this.#definition, this.#tabs, page).catch(() => undefined);
-    if (reason !== undefined) reportFailure('send', `after ${stepLimitMs} ms, ${reason}`);
+    if (reason !== undefined) reportFailure('send', `after ${callbackLimitMs} ms, ${reason}`);
   }
 
   /**
-   * Resolves once the page shows the result of the step. Lists of later documents do not count, because a new document
+   * Resolves once the page shows the result of the input. Lists of later documents do not count, because a new document
    * starts with an empty list, which would look like a successful deletion.
    */
-  #change(step: (page: Page) => Promise<ListCondition>): Promise<void> {
+  #change(input: (page: Page) => Promise<ListCondition>): Promise<void> {
     return new Promise((resolve, reject) => {
       this.#type(async (page) => {
         const { signal } = this.#document;
         try {
-          const isDone = await step(page);
+          const isDone = await input(page);
           const expectation: ListCondition = (entries) => !signal.aborted && isDone(entries);
           void this.#expect(expectation).then(resolve);
-          void sleep(stepLimitMs).then(() => {
+          void sleep(callbackLimitMs).then(() => {
             this.#acknowledgements.giveUp(expectation);
-            reject(new Error(`the page does not show the change within ${stepLimitMs} ms`));
+            reject(new Error(`the page does not show the change within ${callbackLimitMs} ms`));
           });
         } catch (error) {
           reject(error);

@@ -183,19 +183,19 @@ export class Client<Connection, Cursor> {
   }
 
   /**
-   * Waits before the repeat of a step. The repeats have no limit here: a service that never lets a step through makes
-   * no progress, so the run is stuck after `heal.within`.
+   * Waits before the repeat of a callback. The repeats have no limit here: a service that never lets a callback through
+   * makes no progress, so the run is stuck after `heal.within`.
    */
-  #awaitRateLimit(step: string, limit: RateLimited): Promise<void> {
-    this.#logFailure(step, limit);
+  #awaitRateLimit(callback: string, limit: RateLimited): Promise<void> {
+    this.#logFailure(callback, limit);
     const waitMs = limit.retryAfterMs + this.#jitteredDelayMs();
     this.#doubleDelay();
     return new Promise((resolve) => setTimeout(resolve, waitMs));
   }
 
-  async #pauseOutbox(step: string, limit: RateLimited): Promise<void> {
+  async #pauseOutbox(callback: string, limit: RateLimited): Promise<void> {
     this.#pauseCount++;
-    await this.#awaitRateLimit(step, limit);
+    await this.#awaitRateLimit(callback, limit);
     this.#pauseCount--;
     this.#wake();
   }
@@ -485,20 +485,20 @@ export class Client<Connection, Cursor> {
     }
   }
 
-  #fail(session: Session, step: string, reason: unknown): void {
-    if (reason instanceof ReferenceError) misused(`has a bug in \`${step}\`: ${reason.message}`, reason.stack);
+  #fail(session: Session, callback: string, reason: unknown): void {
+    if (reason instanceof ReferenceError) misused(`has a bug in \`${callback}\`: ${reason.message}`, reason.stack);
     if (reason instanceof RateLimited) session.retryAfterMs = reason.retryAfterMs;
-    if (session.state === 'open') this.#logFailure(step, reason);
+    if (session.state === 'open') this.#logFailure(callback, reason);
     if (this.#reconnects) this.#end(session);
   }
 
   /** tutti quotes these log lines when it reports that a run is stuck. */
-  #logFailure(step: string, reason: unknown): void {
+  #logFailure(callback: string, reason: unknown): void {
     const text = textOf(reason);
     const { shared, device } = this.#assignment;
-    console.log(`${shared ? `${device}: ` : ''}${step} failed${text && `: ${text}`}`);
+    console.log(`${shared ? `${device}: ` : ''}${callback} failed${text && `: ${text}`}`);
     const stack = reason instanceof Error ? reason.stack : undefined;
-    if (step !== 'close') this.#channel.report({ type: 'failed', step, reason: text, stack });
+    if (callback !== 'close') this.#channel.report({ type: 'failed', step: callback, reason: text, stack });
   }
 
   #endOnRequest(): void {

@@ -117,9 +117,9 @@ function writeItems(writer: ByteWriter, items: readonly unknown[], path: Path): 
 }
 
 function notPlain(path: Path, description: string): TypeError {
-  const steps = path.map((step) => (typeof step === 'number' ? `[${step}]` : `.${step}`));
+  const segments = path.map((segment) => (typeof segment === 'number' ? `[${segment}]` : `.${segment}`));
   return new TypeError(
-    `cannot store \`value${steps.join('')}\`, which is ${description}: use only primitives, arrays, plain objects, Map, Set and Uint8Array`,
+    `cannot store \`value${segments.join('')}\`, which is ${description}: use only primitives, arrays, plain objects, Map, Set and Uint8Array`,
   );
 }
 

@@ -1,10 +1,10 @@
 /** Lists what is special about ended connections: the requests that no later one has, and an end that was never seen. */
 import { groupBy, lastOf } from '../../base/lists.ts';
 import type { NodeId } from '../../contract/index.ts';
-import type { ConnectionNote, TimelineStep } from '../../run/evidence.ts';
+import type { ConnectionNote, TimelineRow } from '../../run/evidence.ts';
 import { type Connection, connectionsOf, endOf, isHttp, isRoutine } from '../graph/connections.ts';
 import { carriesMessage } from '../graph/routes.ts';
-import { stepOf } from '../rows/lines.ts';
+import { timelineRowOf } from '../rows/lines.ts';
 import { contrast, shapeOf } from '../trace/contrast.ts';
 import { formatTime } from '../trace/describe.ts';
 import { commandsOf } from '../trace/transfer-text.ts';
@@ -90,7 +90,7 @@ function unseenEndNote(scope: Scope, { opener, acceptor, endIndex, commands }: E
   const lastTime = formatTime(graph.timeOf(scope.endIndex - 1));
   const ending = `A connection to ${graph.nameOf(acceptor)} ended there at ${formatTime(graph.timeOf(endIndex))}`;
   const text = `${ending}, but no FIN or RST reached ${graph.nameOf(opener)} on it by ${lastTime}. Its last request:`;
-  return { text, requests: [stepOfCommand(scope, lastOf(commands))] };
+  return { text, requests: [rowOfCommand(scope, lastOf(commands))] };
 }
 
 /** Of the last connection that has such requests, returns those that the opener has written on no other one since. */
@@ -115,7 +115,7 @@ function unrepeatedNote(scope: Scope, ended: readonly EndedConnection[]): readon
     const ending = `the connection to ${graph.nameOf(connection.acceptor)} that ended at ${formatTime(graph.timeOf(connection.endIndex))}`;
     const count = unrepeated.length > maxRequests ? ` (the last ${maxRequests} of ${unrepeated.length} requests)` : '';
     const text = `${graph.nameOf(opener)} wrote this on ${ending}, and on no later one${count}:`;
-    return [{ text, requests: unrepeated.slice(-maxRequests).map((command) => stepOfCommand(scope, command)) }];
+    return [{ text, requests: unrepeated.slice(-maxRequests).map((command) => rowOfCommand(scope, command)) }];
   }
   return [];
 }
@@ -124,7 +124,7 @@ function wordsOf(shape: string): readonly string[] {
   return shape.match(/\w+/g) ?? [];
 }
 
-function stepOfCommand({ graph, followed }: Scope, { index, text }: Command): TimelineStep {
+function rowOfCommand({ graph, followed }: Scope, { index, text }: Command): TimelineRow {
   const line = { index, text: contrast(text, { keep: followed, maxLength: maxRequestLength }) };
-  return { ...stepOf(graph, line, followed), actor: '' };
+  return { ...timelineRowOf(graph, line, followed), actor: '' };
 }

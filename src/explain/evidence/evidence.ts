@@ -1,13 +1,13 @@
 /** Collects the evidence for a finding from the parts in this folder, and ranks its rows. `../README.md` has the rules. */
 import { groupBy, itemAt } from '../../base/lists.ts';
-import type { Evidence, RankedStep, StateRow, TimelineStep } from '../../run/evidence.ts';
+import type { Evidence, RankedRow, StateRow, TimelineRow } from '../../run/evidence.ts';
 import { codeFrameOf } from '../../run/trace.ts';
 import { deliveredId, type SourceLine } from '../../simulator/index.ts';
 import { type Conflict, conflictOf, disputeOf, hasTable } from '../conflict/conflict.ts';
 import { connectionsOf, isRoutine } from '../graph/connections.ts';
 import { earlyEffectIndexOf, isAboutLateCopy } from '../late-copy.ts';
 import { endOfFault, isExit } from '../rows/faults.ts';
-import { type Line, linesAt, stepOf } from '../rows/lines.ts';
+import { type Line, linesAt, timelineRowOf } from '../rows/lines.ts';
 import { describeWrites } from '../rows/writes.ts';
 import { tableOf } from '../state-table.ts';
 import { type FindingSubject, violatingIndexOf } from '../subject.ts';
@@ -15,7 +15,7 @@ import { alterationLines } from './alteration.ts';
 import { custodyOf, storageLinesOf } from './custody.ts';
 import { connectionNotesOf, endedConnectionsOf } from './ended-connections.ts';
 import { rareEventsOf, requestsOf, stateDropsIn, triggersOf } from './events.ts';
-import { clockStepsOf, faultNounsOf, faultsOf, holdsOf } from './faults.ts';
+import { clockStepRowsOf, faultNounsOf, faultsOf, holdsOf } from './faults.ts';
 import { recordedCauseOf } from './fix.ts';
 import { pathTableOf } from './path-table.ts';
 import { forkPaths, isAboutChange, type Paths, pathsOf, stepsIn } from './paths.ts';
@@ -42,7 +42,7 @@ const noPaths: Paths = { columns: undefined, rows: [] };
 
 export function evidenceOf(subject: FindingSubject): {
   readonly evidence: Evidence;
-  readonly timeline: readonly TimelineStep[];
+  readonly timeline: readonly TimelineRow[];
 } {
   const { graph, finding, path } = subject;
   const conflict = conflictOf(subject);
@@ -59,14 +59,14 @@ export function evidenceOf(subject: FindingSubject): {
 
   const race = hasStates ? undefined : raceOf(scope);
   const tabled = race === undefined ? paths : noPaths;
-  const steps = race ? raceStepsOf(scope, paths, race) : rankedSteps(scope, candidatesOf(scope, paths, hasStates));
+  const steps = race ? raceTimelineOf(scope, paths, race) : rankedRows(scope, candidatesOf(scope, paths, hasStates));
   const shown = race === undefined ? [...scope.shown] : [];
   // The columns of a race are narrow, and they already tell the connections of a pool apart.
   const isTagged = (index: number) => !race || [graph.at(index).node, graph.at(index).other].some(graph.isClient);
   const tagOf = connectionTagsOf(scope, [...steps.flatMap(({ index }) => index ?? []).filter(isTagged), ...shown]);
   const violatingIndex = violatingIndexOf(subject);
-  const marked = <Step extends TimelineStep>(step: Step): Step =>
-    step.index === violatingIndex ? { ...step, mark: 'violation' } : step;
+  const marked = <Row extends TimelineRow>(row: Row): Row =>
+    row.index === violatingIndex ? { ...row, mark: 'violation' } : row;
   const table = pathTableOf(subject, tabled, tagOf);
   const ended = endedConnectionsOf(scope);
   const cause = ofMessage && recordedCauseOf(ofMessage, ended);
@@ -79,8 +79,8 @@ export function evidenceOf(subject: FindingSubject): {
   // The clients of a race end their connections on purpose. But a fix refers to its note.
   const notes = race && cause?.fix === undefined ? [] : connectionNotesOf(scope, ended);
   const tagged = [
-    ...clockStepsOf(scope),
-    ...steps.map((step) => marked({ ...step, actor: step.actor + tagOf(step.index ?? -1) })),
+    ...clockStepRowsOf(scope),
+    ...steps.map((row) => marked({ ...row, actor: row.actor + tagOf(row.index ?? -1) })),
   ];
   const evidence: Evidence = {
     faults: faultNounsOf(scope),
@@ -97,7 +97,7 @@ export function evidenceOf(subject: FindingSubject): {
     fix: cause?.fix,
     between: programsAtFocus(scope, paths),
   };
-  const ofPaths = shown.map((index) => marked(stepOf(graph, { index }, followed)));
+  const ofPaths = shown.map((index) => marked(timelineRowOf(graph, { index }, followed)));
   const ofEntries = tagged.filter(({ index }) => index !== undefined);
   return { evidence, timeline: timelineOf(scope, [...ofEntries, ...ofPaths], evidence) };
 }
@@ -159,7 +159,7 @@ function controlWritesOf({ graph }: Scope, { rows }: Paths): readonly CandidateR
 }
 
 /** The two operations replace the table of two paths and the traffic. A full block keeps the rows nearest to the hold. */
-function raceStepsOf(scope: Scope, paths: Paths, race: ObservedRace): readonly RankedStep[] {
+function raceTimelineOf(scope: Scope, paths: Paths, race: ObservedRace): readonly RankedRow[] {
   const { graph, followed } = scope;
   const violatingIndex = violatingIndexOf(scope);
   const ofPaths = stepsIn(paths).filter(
@@ -170,7 +170,7 @@ function raceStepsOf(scope: Scope, paths: Paths, race: ObservedRace): readonly R
     lines.some(({ index }) => isDuringRace(scope, race, index)),
   );
   const lastIndex = Math.min(race.releaseIndex, violatingIndex ?? graph.entries.length - 1);
-  const steps = rankedSteps({ ...scope, focusIndex: race.holdIndex, shown: new Set([lastIndex]) }, [
+  const steps = rankedRows({ ...scope, focusIndex: race.holdIndex, shown: new Set([lastIndex]) }, [
     { tier: RowTier.path, lines: [...violation, ...alterationLines(scope, paths)] },
     ...raceCandidatesOf(
       scope,
@@ -186,7 +186,7 @@ function raceStepsOf(scope: Scope, paths: Paths, race: ObservedRace): readonly R
 }
 
 /** No entry shows that a message has not come, so the last row says it. */
-function absenceOf({ graph, finding, path, target, isMissing }: Scope): RankedStep | undefined {
+function absenceOf({ graph, finding, path, target, isMissing }: Scope): RankedRow | undefined {
   if (!isMissing || path === undefined || !graph.isClient(target) || graph.lacksStartOf(path)) return undefined;
   const { atUs, event } = finding;
   if (path.deliveries.some(({ node, index }) => node === target && graph.timeOf(index) <= atUs)) return undefined;
@@ -201,7 +201,7 @@ function violationLine({ graph, finding, path, isMissing }: Scope, index: number
 }
 
 /** Returns the rows in order of time. If several candidates select one entry, the most important one decides its rank. */
-function rankedSteps(scope: Scope, candidates: readonly CandidateRows[]): readonly RankedStep[] {
+function rankedRows(scope: Scope, candidates: readonly CandidateRows[]): readonly RankedRow[] {
   const { graph, followed, focusIndex, endIndex, shown } = scope;
   const faults = candidates.flatMap(({ tier, lines }) => (tier === RowTier.path ? lines : []));
   const anchors = [focusIndex, ...[...shown].filter((index) => index > focusIndex && index < endIndex)];
@@ -225,7 +225,7 @@ function rankedSteps(scope: Scope, candidates: readonly CandidateRows[]): readon
     .map((same) => {
       const [{ index, rank }] = same;
       const line = same.find(({ text, remark }) => text ?? remark) ?? same[0];
-      return { ...stepOf(graph, line, followed), index, rank };
+      return { ...timelineRowOf(graph, line, followed), index, rank };
     })
     .filter(({ index, text, rank }) => rank === 0 || index <= lastIndex || namesMessage(text))
     .sort((one, other) => one.index - other.index);
@@ -269,13 +269,13 @@ function programsAtFocus({ graph, target, focusIndex, isMissing }: Scope, { rows
 }
 
 /** A picture needs a violation, even if the finding is that nothing has happened. */
-function timelineOf({ finding }: Scope, steps: readonly TimelineStep[], { connections }: Evidence): TimelineStep[] {
+function timelineOf({ finding }: Scope, steps: readonly TimelineRow[], { connections }: Evidence): TimelineRow[] {
   const all = [...steps, ...connections.flatMap(({ requests }) => requests)];
   const timeline = groupBy(all, ({ index }) => index)
     .map((same) => itemAt(same, 0))
     .sort((one, other) => (one.index ?? 0) - (other.index ?? 0));
   if (timeline.some(({ mark }) => mark === 'violation')) return timeline;
   const { atUs, event, description: text } = finding;
-  const place = timeline.findLastIndex((step) => step.event <= event) + 1;
+  const place = timeline.findLastIndex((row) => row.event <= event) + 1;
   return timeline.toSpliced(place, 0, { atUs, event, actor: '', text, mark: 'violation' });
 }

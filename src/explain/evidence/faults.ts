@@ -1,7 +1,7 @@
 /** Selects the faults and exits before the violation, and the holds and absences that are no faults. */
 import { groupBy } from '../../base/lists.ts';
 import type { NodeId } from '../../contract/index.ts';
-import type { RankedStep } from '../../run/evidence.ts';
+import type { RankedRow } from '../../run/evidence.ts';
 import { hasWrongClocks } from '../../scenario/fault-classes.ts';
 import { formatDuration } from '../../scenario/index.ts';
 import { isPacketEntry, operationOf, sidesOf } from '../../simulator/index.ts';
@@ -31,11 +31,11 @@ function allFaultsOf(scope: Scope): readonly Line[] {
 /** The names of the faults for a title, which does not depend on the rows that fit. */
 export function faultNounsOf(scope: Scope): readonly string[] {
   const nouns = allFaultsOf(scope).flatMap(({ index }) => nounOfFault(scope.graph.at(index)) ?? []);
-  return [...new Set([...clockStepsOf(scope).map(() => 'a clock fault'), ...nouns])];
+  return [...new Set([...clockStepRowsOf(scope).map(() => 'a clock fault'), ...nouns])];
 }
 
 /** Wrong clocks are a fault of the whole run, so the trace has no entry for them. */
-export function clockStepsOf({ graph }: Scope): readonly RankedStep[] {
+export function clockStepRowsOf({ graph }: Scope): readonly RankedRow[] {
   const { clocks } = graph.trace;
   if (clocks === undefined || !hasWrongClocks({ clocks })) return [];
   const errors = [

@@ -2,7 +2,7 @@
 import { itemAt } from '../../base/lists.ts';
 import type { PathTable } from '../../run/evidence.ts';
 import type { HopGraph } from '../graph/hop-graph.ts';
-import { describeEntry, stepOf } from '../rows/lines.ts';
+import { describeEntry, timelineRowOf } from '../rows/lines.ts';
 import { describeWrites, joinedTextOf } from '../rows/writes.ts';
 import type { FindingSubject } from '../subject.ts';
 import { shapeOf } from '../trace/contrast.ts';
@@ -25,9 +25,9 @@ export function pathTableOf(
       const { index, path } = itemAt(stepsOfRow(row), 0);
       const isShared = left?.index === right?.index && left?.kind !== 'report';
       const line = { index, text: textOf(subject, row), remark: remarkOf(subject, row) };
-      const step = stepOf(graph, line, [path.id]);
+      const described = timelineRowOf(graph, line, [path.id]);
       return {
-        ...step,
+        ...described,
         cells: [cellOf(left), isShared ? 'same' : (absence ?? cellOf(right))],
       };
     });

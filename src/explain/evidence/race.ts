@@ -3,7 +3,7 @@
  * each of them. It says that the two overlap, and not that this has caused the finding.
  */
 import type { NodeId } from '../../contract/index.ts';
-import type { RaceHeading, RankedStep } from '../../run/evidence.ts';
+import type { RaceHeading, RankedRow } from '../../run/evidence.ts';
 import { operationOf, type SourceLine } from '../../simulator/index.ts';
 import type { HopGraph } from '../graph/hop-graph.ts';
 import { type ClientOperation, endOfHoldUs, heldWriteOf, Operations } from '../graph/operations.ts';
@@ -105,14 +105,14 @@ function serverOf(graph: HopGraph, { operations }: ObservedRace, operation: Clie
   return graph.transfers.find(isFirst)?.to;
 }
 
-export function inColumns(race: ObservedRace, steps: readonly RankedStep[]): readonly RankedStep[] {
+export function inColumns(race: ObservedRace, rows: readonly RankedRow[]): readonly RankedRow[] {
   const { operations, pair, holdIndex, releaseIndex } = race;
-  return steps.map((step) => {
-    const { index = -1, mark } = step;
+  return rows.map((row) => {
+    const { index = -1, mark } = row;
     const operation = mark !== 'violation' ? operations.at(index) : undefined;
     const column = operation === undefined ? -1 : pair.indexOf(operation);
     return {
-      ...step,
+      ...row,
       ...(column >= 0 && { column }),
       ...(holdIndex <= index && index < releaseIndex && { isDuringHold: true }),
     };

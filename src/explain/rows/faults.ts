@@ -2,7 +2,7 @@
  * Describes the faults and exits in a trace. One row covers a fault, its end, and the data that it destroyed.
  */
 import type { MessageId, NodeId } from '../../contract/index.ts';
-import type { TimelineStep } from '../../run/evidence.ts';
+import type { TimelineRow } from '../../run/evidence.ts';
 import {
   broadcastOf,
   eventKinds,
@@ -16,7 +16,7 @@ import { copiesOf, loses } from '../graph/copies.ts';
 import { endsProcess, type HopGraph } from '../graph/hop-graph.ts';
 import { describeEvent, fileNameOf, formatTime, linkStateOf } from '../trace/describe.ts';
 
-export type Phrase = Pick<TimelineStep, 'actor' | 'text'>;
+export type Phrase = Pick<TimelineRow, 'actor' | 'text'>;
 
 /**
  * Whether the entry is a fault or an exit that gets its own line, and is not just a duplicate or an effect of another

@@ -4,7 +4,7 @@ import { shorten } from '../../base/cut.ts';
 import { escapeInvisible } from '../../base/escape.ts';
 import { countTimes } from '../../base/lists.ts';
 import type { AnyPacket, Message, MessageId, Outcome } from '../../contract/index.ts';
-import type { TimelineStep } from '../../run/evidence.ts';
+import type { TimelineRow } from '../../run/evidence.ts';
 import { unusualCharacters } from '../../run/workload/body.ts';
 import { broadcastOf, type EntryOf, isFault, operationOf } from '../../simulator/index.ts';
 import type { HopGraph } from '../graph/hop-graph.ts';
@@ -30,7 +30,7 @@ export function linesAt(...indices: readonly (number | undefined)[]): readonly L
   return indices.flatMap((index) => (index === undefined ? [] : { index }));
 }
 
-export function stepOf(graph: HopGraph, line: Line, followed: readonly MessageId[]): TimelineStep {
+export function timelineRowOf(graph: HopGraph, line: Line, followed: readonly MessageId[]): TimelineRow {
   const { index, remark, count = 1, isRepeat } = line;
   const entry = graph.at(index);
   const { atUs, event, node, other, source } = entry;

@@ -5,7 +5,7 @@ import { printable } from '../../base/escape.ts';
 import { type AnyPacket, type Message, type NodeId, type Operation, observations } from '../../contract/index.ts';
 import type { NameOf } from '../../run/trace.ts';
 import { formatDuration } from '../../scenario/index.ts';
-import type { PacketStep } from '../../simulator/engine/trace.ts';
+import type { PacketEventKind } from '../../simulator/engine/trace.ts';
 import type {
   ClockChange,
   EntryOf,
@@ -48,7 +48,7 @@ export function describeEvent(entry: TraceEntry, nameOf: NameOf): string {
     case 'duplicate':
     case 'straggler':
     case 'corrupt':
-      return describePacketStep(entry, node, other);
+      return describePacketEvent(entry, node, other);
     case 'lost':
       return describeLoss(entry, node, other);
     case 'socket':
@@ -120,7 +120,7 @@ export function describeEvent(entry: TraceEntry, nameOf: NameOf): string {
   }
 }
 
-function describePacketStep({ what, detail }: EntryOf<PacketStep>, node: string, other: string): string {
+function describePacketEvent({ what, detail }: EntryOf<PacketEventKind>, node: string, other: string): string {
   const packet = describePacket(detail);
   switch (what) {
     case 'receive':

@@ -1,7 +1,7 @@
 /** Lists the events of a run in words. */
 
 import type { NodeId } from '../../contract/index.ts';
-import type { TimelineStep } from '../../run/evidence.ts';
+import type { TimelineRow } from '../../run/evidence.ts';
 import { runCase } from '../../run/index.ts';
 import { mentions } from '../../run/mentions.ts';
 import type { RunOptions } from '../../run/options.ts';
@@ -17,7 +17,7 @@ const keptEntries = 2_000_000;
 /**
  * Converts a trace entry to one line of the event list. `violating` is the number of the event that broke a guarantee.
  */
-export function stepOf(entry: TraceEntry, nameOf: NameOf, violating: number | undefined): TimelineStep {
+export function eventRowOf(entry: TraceEntry, nameOf: NameOf, violating: number | undefined): TimelineRow {
   const { atUs, event } = entry;
   // A fault can itself be the violating event.
   const isViolation = event === violating && (isEvent(entry) || !isFault(entry));
@@ -45,7 +45,7 @@ export interface EventFilter {
 }
 
 export interface EventList {
-  readonly steps: readonly TimelineStep[];
+  readonly rows: readonly TimelineRow[];
   /** The node names, in order of their ids. */
   readonly nodes: readonly string[];
   /** Whether the run was so long that its beginning is missing. */
@@ -69,10 +69,10 @@ export function eventListOf(
   const nodes = nodeNames.filter((name) => name !== undefined);
   const isFollowed = follow === undefined ? () => true : followFilter(follow, nodes, entries);
   const nameOf = (id: NodeId) => nodes[id - 1] ?? 'the environment';
-  const steps = maskedEntries(entries, secrets)
+  const rows = maskedEntries(entries, secrets)
     .filter((entry) => isUntil(entry, until) && isFollowed(entry))
-    .map((entry) => stepOf(entry, nameOf, violating));
-  return { steps, nodes, isCutShort: (entries[0]?.event ?? 0) > 1 };
+    .map((entry) => eventRowOf(entry, nameOf, violating));
+  return { rows, nodes, isCutShort: (entries[0]?.event ?? 0) > 1 };
 }
 
 export function isUntil({ event, atUs }: Pick<TraceEntry, 'event' | 'atUs'>, until: EventFilter['until']): boolean {

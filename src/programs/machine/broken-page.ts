@@ -1,6 +1,7 @@
 /**
- * Decides that a page is defined wrongly: one of its steps fails without a fault, and has never worked. Each further
- * attempt would cost seconds, so the run ends at once. A page that shows its own messages works, whatever others show.
+ * Decides that a page is defined wrongly: one of its callbacks fails without a fault, and has never worked. Each
+ * further attempt would cost seconds, so the run ends at once. A page that shows its own messages works, whatever
+ * others show.
  */
 import type { Diagnostics } from './diagnostics.ts';
 import { quotable } from './last-words.ts';
@@ -19,36 +20,41 @@ const problems = new Map([
   ['older', 'cannot load older messages'],
 ]);
 
-interface StepFailure {
-  readonly step: string;
+interface CallbackFailure {
+  readonly callback: string;
   readonly error: string;
   readonly bootUs: number;
   readonly nowUs: number;
 }
 
-/** Undefined if the step may still work, or the exit of a program explains its failure. `all` includes `page`. */
+/** Undefined if the callback may still work, or the exit of a program explains its failure. `all` includes `page`. */
 export function describeBrokenPage(
-  { step, error, bootUs, nowUs }: StepFailure,
+  { callback, error, bootUs, nowUs }: CallbackFailure,
   page: Diagnostics,
   all: readonly Diagnostics[],
 ): string | undefined {
-  const problem = problems.get(step);
+  const problem = problems.get(callback);
   const instances = all.filter(({ name }) => name === page.name);
   const cannotLogIn = page.loginCount === 0 && nowUs - bootUs >= loginPatienceUs;
   // A wrong `older` works as long as it has nothing to load, so its first failure counts.
-  const isBroken = step === 'connect' ? cannotLogIn : step === 'older' || neverWorks(step, instances);
+  const isBroken = callback === 'connect' ? cannotLogIn : callback === 'older' || neverWorks(callback, instances);
   if (problem === undefined || !isBroken || all.some((program) => hasFailedSince(bootUs, program))) return undefined;
   const lines = error.split('\n').filter((line) => line.trim() !== '' && line !== 'Call log:');
   const quoted = lines.slice(0, maxQuotedLines).map(quotable);
   const advice =
-    step === 'connect' ? ['If the service was still starting, give it a `ready` check, and name it in `after`'] : [];
+    callback === 'connect'
+      ? ['If the service was still starting, give it a `ready` check, and name it in `after`']
+      : [];
   return `${problem}, even without a fault: ${[...quoted, ...advice].join('\n')}`;
 }
 
 /** A single failure proves nothing: the product may have lost that message. */
-function neverWorks(step: string, instances: readonly Diagnostics[]): boolean {
-  const failureCount = instances.reduce((sum, { stepFailures }) => sum + (stepFailures.get(step)?.count ?? 0), 0);
-  return failureCount >= 2 && !instances.some((instance) => instance.hasEverSucceededIn(step));
+function neverWorks(callback: string, instances: readonly Diagnostics[]): boolean {
+  const failureCount = instances.reduce(
+    (sum, { callbackFailures }) => sum + (callbackFailures.get(callback)?.count ?? 0),
+    0,
+  );
+  return failureCount >= 2 && !instances.some((instance) => instance.hasEverSucceededIn(callback));
 }
 
 function hasFailedSince(sinceUs: number, { crashes, finalExit, hasSucceeded }: Diagnostics): boolean {

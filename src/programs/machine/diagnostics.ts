@@ -105,12 +105,15 @@ export class Diagnostics implements ProgramStatus {
   uncheckedEntries: readonly string[] = [];
   /** Of a page that has never worked: a PNG as base64. */
   screenshot: string | undefined;
-  /** Of `send`, `edit`, `delete` and `kick`, the steps that the service has acknowledged. A rejected change counts too. */
-  readonly answeredSteps = new Set<string>();
-  /** By step of a client library: how often it has failed, and the latest reason. */
-  readonly stepFailures = new Map<string, { readonly count: number; readonly reason: string }>();
+  /**
+   * Of `send`, `edit`, `delete` and `kick`, the callbacks that the service has acknowledged. A rejected change counts
+   * too.
+   */
+  readonly answeredCallbacks = new Set<string>();
+  /** By callback of a client library: how often it has failed, and the latest reason. */
+  readonly callbackFailures = new Map<string, { readonly count: number; readonly reason: string }>();
   readonly persistentFailures = new Map<string, Crash>();
-  /** By step, such as `command failover`: the latest reason. */
+  /** By callback, such as `command failover`: the latest reason. */
   readonly commandFailures = new Map<string, string>();
   failedCommandCount = 0;
   failureCount = 0;
@@ -217,33 +220,36 @@ export class Diagnostics implements ProgramStatus {
     return printed === undefined ? undefined : this.#refusals.behindLastWords(printed);
   }
 
-  stepFailed(step: string, reason: string): void {
+  callbackFailed(callback: string, reason: string): void {
     this.failureCount++;
-    this.lastFailure = `${step} failed${reason && `: ${quotable(reason)}`}`;
-    if (step.startsWith('command ')) {
-      this.commandFailures.set(step, quotable(reason));
+    this.lastFailure = `${callback} failed${reason && `: ${quotable(reason)}`}`;
+    if (callback.startsWith('command ')) {
+      this.commandFailures.set(callback, quotable(reason));
       this.failedCommandCount++;
     } else {
-      this.stepFailures.set(step, { count: (this.stepFailures.get(step)?.count ?? 0) + 1, reason: quotable(reason) });
+      this.callbackFailures.set(callback, {
+        count: (this.callbackFailures.get(callback)?.count ?? 0) + 1,
+        reason: quotable(reason),
+      });
     }
   }
 
-  /** In addition to `stepFailed`, unless the client waits for a server that does not listen yet. */
-  stepFailedUnexpectedly(step: string, failure: Crash): void {
-    const streak = getOrCreate(this.#failureStreaks, step, () => ({ count: 0, sinceUs: failure.atUs }));
+  /** In addition to `callbackFailed`, unless the client waits for a server that does not listen yet. */
+  callbackFailedUnexpectedly(callback: string, failure: Crash): void {
+    const streak = getOrCreate(this.#failureStreaks, callback, () => ({ count: 0, sinceUs: failure.atUs }));
     streak.count++;
     if (streak.count < persistentFailure.count || failure.atUs - streak.sinceUs < persistentFailure.forUs) return;
-    if (!this.persistentFailures.has(step))
-      this.persistentFailures.set(step, { ...failure, error: quotable(failure.error) });
+    if (!this.persistentFailures.has(callback))
+      this.persistentFailures.set(callback, { ...failure, error: quotable(failure.error) });
   }
 
   entriesLeftOut(entries: readonly string[]): void {
     if (entries.length > this.uncheckedEntries.length) this.uncheckedEntries = entries;
   }
 
-  hasEverSucceededIn(step: string): boolean {
-    if (['send', ...changeKinds].includes(step)) return this.answeredSteps.has(step);
-    return step === 'receive' ? this.deliveredIds.size > 0 : this.loginCount > 0;
+  hasEverSucceededIn(callback: string): boolean {
+    if (['send', ...changeKinds].includes(callback)) return this.answeredCallbacks.has(callback);
+    return callback === 'receive' ? this.deliveredIds.size > 0 : this.loginCount > 0;
   }
 
   timerSet(durationUs: number): void {

@@ -1,5 +1,5 @@
 /**
- * The interface between a simulated machine and its guest. They run in lock step: the guest gets an event, makes system
+ * The interface between a simulated machine and its guest. They run in turns: the guest gets an event, makes system
  * calls until it must wait, and returns its next deadline. The simulator is paused meanwhile.
  */
 
@@ -147,7 +147,7 @@ export type GuestState =
 export type Exit = Extract<GuestState, { type: 'exited' }>;
 
 /** A system call throws this if the process crashes before the call. No more code of the guest may run. */
-export class CrashedInStep extends Error {}
+export class CrashedInSlice extends Error {}
 
 export interface Guest {
   /**
@@ -155,11 +155,11 @@ export interface Guest {
    *
    * @throws CrashedInStep, after which `kill` follows.
    */
-  step(event: MachineEvent, clocks: ClockReadings): GuestState;
-  /** A later `step` gets this event. May be called during a system call, and must run no code of the guest. */
+  runSlice(event: MachineEvent, clocks: ClockReadings): GuestState;
+  /** A later `runSlice` gets this event. May be called during a system call, and must run no code of the guest. */
   onEventQueued?(event: MachineEvent): void;
-  /** For reports only. `isInStep`: a signal has aborted the current step, and the guest may still be running. */
-  activity(isInStep: boolean): Activity;
+  /** For reports only. `isInSlice`: a signal has aborted the current time slice, and the guest may still be running. */
+  activity(isInSlice: boolean): Activity;
   /** The real CPU time of the guest's own threads so far, for reports only. Never throws. */
   cpuMs(): number;
   /** SIGKILL: no more code of the guest runs. Also called after an exit. */

@@ -252,7 +252,7 @@ export class ProgramMachine implements Machine<MachinePacket> {
     this.#network.resetConnection(id);
   }
 
-  /** Called at the end of each simulation step. */
+  /** Called at the end of each time slice. */
   endEvent(): void {
     this.#network.flush();
   }
@@ -276,7 +276,7 @@ export class ProgramMachine implements Machine<MachinePacket> {
       if (this.#commands.delete(end)) end();
       if (failure === undefined) return;
       this.#host.observe.printed(`command ${operation.name} failed: it ${failure}\n`);
-      diagnostics.stepFailed(`command ${operation.name}`, `it ${failure}`);
+      diagnostics.callbackFailed(`command ${operation.name}`, `it ${failure}`);
     };
     if (declared?.words !== undefined) {
       const env = Object.fromEntries(Object.entries(operation.arguments).map(([name, value]) => [name, `${value}`]));
@@ -373,7 +373,7 @@ export class ProgramMachine implements Machine<MachinePacket> {
     else if (report.type === 'listens' && report.kind === 'screen') this.#onPageStart();
     else this.#users.report(report);
     if (report.type === 'handler-failed') this.#hasHandlerFailed = true;
-    if (report.type === 'failed') this.#onStepFailed(report);
+    if (report.type === 'failed') this.#onCallbackFailed(report);
     const { listMistake } = this.#options.diagnostics;
     if (listMistake !== undefined) this.#rejectPage(listMistake);
   }
@@ -384,15 +384,15 @@ export class ProgramMachine implements Machine<MachinePacket> {
     this.page.onListener();
   }
 
-  #onStepFailed({ step, reason: error, stack = '' }: Extract<UserReport, { type: 'failed' }>): void {
+  #onCallbackFailed({ step: callback, reason: error, stack = '' }: Extract<UserReport, { type: 'failed' }>): void {
     const host = this.#host;
     const { hosts, diagnostics, allDiagnostics = [], mayExit: isFinalReader } = this.#options;
-    if (step.startsWith('command ') || hosts.notYetListeningTargetOf(host.id) !== undefined) return;
-    diagnostics.stepFailedUnexpectedly(step, { error, event: host.event(), atUs: host.nowUs() });
+    if (callback.startsWith('command ') || hosts.notYetListeningTargetOf(host.id) !== undefined) return;
+    diagnostics.callbackFailedUnexpectedly(callback, { error, event: host.event(), atUs: host.nowUs() });
     // A fresh client may lack an account. But it is often the only user who loads older messages.
-    const isExempted = host.hasFaultHappened() || (isFinalReader && step !== 'older');
+    const isExempted = host.hasFaultHappened() || (isFinalReader && callback !== 'older');
     if (!diagnostics.isPage || isExempted) return;
-    const failure = { step, error, bootUs: this.#bootUs, nowUs: host.nowUs() };
+    const failure = { callback, error, bootUs: this.#bootUs, nowUs: host.nowUs() };
     const description = describeBrokenPage(failure, diagnostics, allDiagnostics);
     if (description !== undefined) this.#rejectPage(description, stack);
   }

@@ -96,7 +96,7 @@ export class RequestQueue {
   #requireListener(kind: string): void {
     if (this.#diagnostics.handledRequests.has(kind) || this.#held.length === 0) return;
     // A client that fails to log in has had no chance to add a listener.
-    if (this.#listened.size === 0 && this.#diagnostics.stepFailures.size > 0) return;
+    if (this.#listened.size === 0 && this.#diagnostics.callbackFailures.size > 0) return;
     const description = defined(requiredListeners.get(kind), 'the description of a listener');
     const lastLine = this.#diagnostics.output.at(-1);
     if (this.#wasDisconnected || this.#host.hasFaultHappened()) this.#diagnostics.warnings.add(description);

@@ -24,10 +24,10 @@ export class Usage {
     if (this.#liveGuests.delete(guest)) this.#endedGuestsMs += guest.cpuMs();
   }
 
-  /** The time includes the system calls that the guest makes in this step. */
-  measureBoot<State>(step: () => State): State {
+  /** The time includes the system calls that the guest makes in this time slice. */
+  measureBoot<State>(boot: () => State): State {
     const startMs = realNowMs();
-    const state = step();
+    const state = boot();
     this.#bootMs += realNowMs() - startMs;
     return state;
   }

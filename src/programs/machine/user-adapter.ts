@@ -124,7 +124,7 @@ export class UserAdapter {
     }
     if (report.type === 'subscribed') this.#diagnostics.subscribedRooms.add(report.room);
     if (report.type === 'unsubscribed') this.#diagnostics.subscribedRooms.delete(report.room);
-    if (report.type === 'acknowledged') this.#diagnostics.answeredSteps.add('send');
+    if (report.type === 'acknowledged') this.#diagnostics.answeredCallbacks.add('send');
     switch (report.type) {
       case 'listens':
         this.#diagnostics.handledRequests.add(report.kind);
@@ -159,7 +159,7 @@ export class UserAdapter {
         this.#returned(report, observe);
         break;
       case 'failed':
-        this.#diagnostics.stepFailed(report.step, report.reason);
+        this.#diagnostics.callbackFailed(report.step, report.reason);
         break;
       case 'sometimes':
         observe.sometimes(report.name);
@@ -172,7 +172,7 @@ export class UserAdapter {
   #changed({ change, outcome, reason }: Extract<UserReport, { type: 'changed' }>, observe: Observer): void {
     const operation = this.#changes[change];
     if (operation === undefined) return;
-    if (outcome !== 'unknown') this.#diagnostics.answeredSteps.add(operation.kind);
+    if (outcome !== 'unknown') this.#diagnostics.answeredCallbacks.add(operation.kind);
     observe.outcome(operation.room, operation.request, outcome, reason);
   }
 

@@ -121,6 +121,9 @@ type Report =
       /** The number of messages in the whole room. */
       readonly length: number | undefined;
     }
-  /** `step`: `connect`, `send`, `edit`, `delete`, `kick`, `receive`, `the connection` or `command NAME`. */
+  /**
+   * `step` names the callback: `connect`, `send`, `edit`, `delete`, `kick`, `receive`, `the connection` or `command
+   * NAME`.
+   */
   | { readonly type: 'failed'; readonly step: string; readonly reason: string; readonly stack?: string | undefined }
   | { readonly type: 'sometimes'; readonly name: string };

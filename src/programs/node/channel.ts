@@ -42,8 +42,8 @@ export type TimedEvent = readonly [
 export type ThreadCall = [group: keyof ThreadCalls, name: string, ...parameters: unknown[]];
 
 /**
- * `GuestState` ends a step: the process now waits, or has exited. The thread gets a reply to the last message of its
- * turn: the result of a call, or the next step.
+ * `GuestState` ends a time slice: the process now waits, or has exited. The thread gets a reply to the last message of
+ * its turn: the result of a call, or the next event.
  */
 export type ThreadMessage = ThreadCall | GuestState;
 

@@ -1,6 +1,6 @@
 /**
- * Watches a thread during one step: its CPU time, its memory, and whether it still exists. A busy thread answers no
- * messages, so its CPU time comes from /proc, and its stack from a Node diagnostic report.
+ * Watches a thread during one time slice: its CPU time, its memory, and whether it still exists. A busy thread answers
+ * no messages, so its CPU time comes from /proc, and its stack from a Node diagnostic report.
  */
 
 import { type CpuClock, createCpuClock } from '../../base/platform/cpu-time.ts';
@@ -18,7 +18,7 @@ export class NoAnswer extends Error {
   }
 }
 
-/** During one step, the process may grow by this multiple of its memory limit. Buffers lie outside the heap. */
+/** During one time slice, the process may grow by this multiple of its memory limit. Buffers lie outside the heap. */
 const growthFactor = 4;
 
 /** A program may wait this long for something outside the simulation. */

@@ -28,7 +28,7 @@ interface Room {
 export interface ServerOptions {
   /** Every room, with its first members. */
   readonly rooms: ReadonlyMap<RoomId, readonly NodeId[]>;
-  /** The step after which a change is acknowledged. Only `sync` is safe: a power loss drops unsynced writes. */
+  /** The disk call after which a change is acknowledged. Only `sync` is safe: a power loss drops unsynced writes. */
   readonly acknowledgeAfter: 'write' | 'sync';
 }
 
@@ -102,16 +102,16 @@ export class Server implements Process<ChatPacket> {
     this.#isSaving = true;
     const entries = this.#waiting;
     this.#waiting = [];
-    this.#save(encodeBatch(entries), (step) => {
-      if (step === this.#acknowledgeAfter) this.#acknowledge(entries.splice(0));
-      if (step === 'write') return;
+    this.#save(encodeBatch(entries), (diskCall) => {
+      if (diskCall === this.#acknowledgeAfter) this.#acknowledge(entries.splice(0));
+      if (diskCall === 'write') return;
       this.#isSaving = false;
       this.#saveNext();
     });
   }
 
   /** Appends `bytes` to the file. Retries the write too after a failed sync, which can drop the written bytes. */
-  #save(bytes: Uint8Array, done: (step: 'write' | 'sync') => void): void {
+  #save(bytes: Uint8Array, done: (diskCall: 'write' | 'sync') => void): void {
     const { disk } = this.#host;
     const retry = () => this.#host.setTimer('disk', retryUs, () => this.#save(bytes, done));
     disk.write(logFile, this.#fileBytes, bytes, (writeError) => {
@@ -192,8 +192,8 @@ export class Server implements Process<ChatPacket> {
         disk.truncate(logFile, end, (truncateError) => {
           if (truncateError !== undefined) return retry();
           this.#fileBytes = begin;
-          this.#save(bytes.subarray(begin, end), (step) => {
-            if (step === 'write') return;
+          this.#save(bytes.subarray(begin, end), (diskCall) => {
+            if (diskCall === 'write') return;
             for (const entry of batches.flatMap(({ entries }) => entries)) this.#applyRequest(entry);
             this.#isRecovered = true;
           });

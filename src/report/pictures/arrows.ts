@@ -28,7 +28,7 @@ export interface ArrowLayout {
 /** The share of the way to its receiver that an arrow without a read covers. */
 export const stubShare = 0.7;
 
-const stepPx = 11;
+const spacingPx = 11;
 const maxDropPx = 66;
 const marginPx = 6;
 
@@ -44,8 +44,8 @@ export function layOutArrows({ rows }: DiagramData, shown: readonly number[]): A
     const ends = (reads.get(row) ?? []).flatMap((read) => points.get(read) ?? []);
     for (const point of ends) arrows.push({ fate: 'read', ...send, ...point });
     if (ends.length > 0) continue;
-    arrows.push({ fate: kind === 'unread' ? 'unread' : 'open', end: start, dropPx: stepPx * stubShare, ...send });
-    dropsPx[start] = Math.max(dropsPx[start] ?? 0, stepPx * stubShare);
+    arrows.push({ fate: kind === 'unread' ? 'unread' : 'open', end: start, dropPx: spacingPx * stubShare, ...send });
+    dropsPx[start] = Math.max(dropsPx[start] ?? 0, spacingPx * stubShare);
   }
   return { arrows, depthsPx: dropsPx.map((dropPx) => Math.ceil(dropPx) + marginPx) };
 }
@@ -71,7 +71,7 @@ function placeReads(shown: readonly number[], reads: readonly number[]) {
     if (shown[end] === read) points.set(read, { end, dropPx: 0 });
     else below[end]?.push(read);
   }
-  const dropsPx = below.map(({ length }) => Math.min(maxDropPx, length * stepPx));
+  const dropsPx = below.map(({ length }) => Math.min(maxDropPx, length * spacingPx));
   for (const [place, hidden] of below.entries()) {
     const distancePx = (dropsPx[place] ?? 0) / hidden.length;
     for (const [nth, read] of hidden.entries()) points.set(read, { end: place, dropPx: (nth + 1) * distancePx });

@@ -46,7 +46,7 @@ const boldLetterWidth = 7.4;
 const latencyHeights = { pass: 190, finding: 83 };
 const tierHeight = 30;
 const maxFaultRows = 5;
-const minLoadSteps = 4;
+const minLoadBuckets = 4;
 /** The share of the width for the time after the last send, which may be far longer than the rest of the run. */
 const idleShare = 0.2;
 
@@ -105,13 +105,13 @@ function timeAxisOf({ latency, load, faults, findingUs = 0, endUs: runEndUs }: C
   const endUs = Math.max(1_000, runEndUs);
   const sendsUs = latency.points.map(({ sentUs }) => sentUs + latency.stepUs);
   const faultsUs = faults.map(({ startUs }) => startUs).filter((atUs) => sendsUs.length === 0 || atUs < findingUs);
-  // A finer scale than the steps of the load would show traffic at times without any.
+  // A finer scale than the buckets of the load would show traffic at times without any.
   const eventsUs = [...sendsUs, ...faultsUs];
   const firstUs = Math.min(...latency.points.map(({ sentUs }) => sentUs), ...faults.map((fault) => fault.startUs));
   const latestUs = Math.max(0, ...eventsUs);
   // The start of the programs, and the idle time after a setup, may take longer than the workload.
   const startUs = firstUs < latestUs && firstUs > latestUs / 2 ? firstUs - (firstUs % load.stepUs) : 0;
-  const lastUs = startUs + Math.max(minLoadSteps * load.stepUs, 1.15 * (latestUs - startUs));
+  const lastUs = startUs + Math.max(minLoadBuckets * load.stepUs, 1.15 * (latestUs - startUs));
   if (lastUs - startUs > (endUs - startUs) / 2 || eventsUs.length === 0)
     return { x: scaleLinear([startUs, endUs], [left, right]).clamp(true), left, right, startUs, busyUs: endUs, endUs };
   const x = scaleLinear([startUs, lastUs, endUs], [left, right - idleShare * (right - left), right]).clamp(true);
@@ -183,7 +183,7 @@ function tierOf(tier: TierLoad, { stepUs }: LoadSeries, { x, left, right, endUs 
   const bottom = top + tierHeight - 5;
   const peak = Math.max(0, ...values);
   const y = scaleLinear([0, unit === 'busy-ppm' ? 1_000_000 : Math.max(1, peak)], [bottom, top]).clamp(true);
-  const shape = area<number>((_, step) => x(Math.min(step * stepUs, endUs)), bottom, y).curve(curveStepAfter);
+  const shape = area<number>((_, bucket) => x(Math.min(bucket * stepUs, endUs)), bottom, y).curve(curveStepAfter);
   const figure = unit === 'busy-ppm' ? `${loadText(peak)} busy` : `${formatAverage((peak * 1_000_000) / stepUs)}/s`;
   const meaning = unit === 'busy-ppm' ? 'its busiest node in each second' : 'packets per second';
   const label = nodes > 1 ? `${name} ×${formatCount(nodes)}` : name;

@@ -134,16 +134,16 @@ export function comparisonPlotOf(comparison: ScenarioComparison, summary: Compar
 function valueAxisOf({ key, rows }: ScenarioComparison, summary: ComparisonSummary, right: number): ValueAxis {
   const numbers = rows.flatMap(({ number }) => number ?? []);
   const isNumeric = numbers.length > 0;
-  const step = (right - left) / rows.length;
+  const spacing = (right - left) / rows.length;
   const { x, isLogarithmic } = numericScaleOf(numbers, [left + 24, right - 24]);
   const places = rows.map((row, index) => ({
     row,
-    x: row.number === null ? left + (index + 0.5) * step : x(row.number),
+    x: row.number === null ? left + (index + 0.5) * spacing : x(row.number),
     label: truncateMiddle(row.value, maxLabelLetters),
     hint: hintOf(summary, index),
   }));
   const labelWidth = widestOf(places.map(({ label }) => label)) * letterWidth;
-  const isSlanted = !isNumeric && labelWidth > step - 6;
+  const isSlanted = !isNumeric && labelWidth > spacing - 6;
   return {
     places: places.toSorted((one, other) => one.x - other.x),
     title: truncateMiddle(key ?? 'protocol', 30) + (isLogarithmic ? ' (logarithmic)' : ''),

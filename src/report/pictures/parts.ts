@@ -2,12 +2,12 @@
 import type { CodeFrame } from '../../run/evidence.ts';
 import type { SourceLine } from '../../simulator/index.ts';
 import {
+  type BlockRow,
   type Fact,
   type FindingBlock,
   fact,
   omissionText,
   type ResultTable,
-  type Step,
   type Summary,
   type TableCell,
   type VerdictLine,
@@ -20,18 +20,18 @@ import { stateTableOf } from './state-table.ts';
 export function blockMarkup(block: FindingBlock, number?: number): Markup {
   const { title, guarantee, sentences, paths, race, steps, stateTable, custody, connections, codeFrame, facts } = block;
   const omission = omissionText(block);
-  const notes = connections.map(({ text, requests }) => markup`<p>${text}</p>${stepsMarkup(requests)}`);
+  const notes = connections.map(({ text, requests }) => markup`<p>${text}</p>${rowsMarkup(requests)}`);
   return markup`<article class="block">
 <h2>${number !== undefined && markup`<span class="bad">${number})</span> `}${title} <small>(${guarantee})</small></h2>
 <p class="sentences">${paragraphOf(sentences)}</p>
-${paths && stepsMarkup(paths.rows, paths.columns)}${race ? raceMarkup(race.columns, steps) : stepsMarkup(steps)}${omission && markup`<p class="faint">${omission}</p>`}
+${paths && rowsMarkup(paths.rows, paths.columns)}${race ? raceMarkup(race.columns, steps) : rowsMarkup(steps)}${omission && markup`<p class="faint">${omission}</p>`}
 ${stateTable && stateTableOf(stateTable)}${factsMarkup(custody.map(({ node, text }) => ({ label: node, lines: [text] })))}
 ${notes}${codeFrame && codeFrameMarkup(codeFrame)}${factsMarkup(facts)}
 </article>\n`;
 }
 
-/** With `columns`, each step has a cell for each of them, in place of its time. */
-function stepsMarkup(steps: readonly Step[], columns?: readonly string[]): Markup {
+/** With `columns`, each row has a cell for each of them, in place of its time. */
+function rowsMarkup(steps: readonly BlockRow[], columns?: readonly string[]): Markup {
   const cellsOf = (texts: readonly string[]) => texts.map((text) => markup`<time>${text}</time> `);
   const items = steps.map(
     ({ mark, atUs, cells = [atUs === undefined ? '' : formatTime(atUs)], actor, text, source }) => {
@@ -43,7 +43,7 @@ function stepsMarkup(steps: readonly Step[], columns?: readonly string[]): Marku
   return markup`${items.length > 0 && markup`<ol class="steps${columns && ' paths'}">${heading}${items}</ol>`}`;
 }
 
-function raceMarkup(columns: readonly string[], steps: readonly Step[]): Markup {
+function raceMarkup(columns: readonly string[], steps: readonly BlockRow[]): Markup {
   const items = steps.map(({ mark, atUs = 0, actor, text, source, column, isDuringHold }) => {
     const location = source && markup`<small>${locationOf(source)}</small>`;
     const bar = isDuringHold && '┆ ';

@@ -15,7 +15,7 @@ import {
   type RunReport,
   type RunResult,
   runCase,
-  type TimelineStep,
+  type TimelineRow,
   type Trace,
   traceOf,
   withDescribingTrace,
@@ -24,7 +24,7 @@ import {
 import { eventKinds, isObservation, type TraceEntry } from '../../simulator/index.ts';
 import { blockOf } from '../block.ts';
 import { formatCount, pluralize } from '../format.ts';
-import { type FindingBlock, type Step, sentenceOf } from '../summary.ts';
+import { type BlockRow, type FindingBlock, sentenceOf } from '../summary.ts';
 import type { FindingChats } from './chats/finding-chats.ts';
 import { chatsOfTrace } from './chats/of-trace.ts';
 import { type DiagramData, type Level, levels, type Row, type Span } from './diagram-data.ts';
@@ -104,13 +104,13 @@ interface RecordedRun {
 }
 
 /**
- * A row with the index of its trace entry. A timeline step without an entry gets a fractional index between two
+ * A row with the index of its trace entry. A timeline row without an entry gets a fractional index between two
  * entries.
  */
 interface Placed {
   readonly index: number;
   readonly draft: DraftRow;
-  readonly step?: TimelineStep;
+  readonly timelineRow?: TimelineRow;
 }
 
 export function diagramOf({ trace, report, lastEvent, nodes, log }: RecordedRun, limits: DiagramLimits): DiagramData {
@@ -126,9 +126,11 @@ export function diagramOf({ trace, report, lastEvent, nodes, log }: RecordedRun,
   const spans = spansOf(entries, isShown);
   const block = hasFinding(report) ? blockOf(report) : undefined;
   const { timeline, ofBlock, leftOut } = withBlock(report, block, (event) => narrator.firstRowOf(event));
-  const steps = timeline.map((step) => placeStep(step, entries, narrator));
-  const main = steps.filter(({ step }) => step?.mark === 'violation' || !leftOut.has(step?.index));
-  const timelineLevels = timelineLevelsOf(main, steps, spans, narrator, block?.race !== undefined);
+  const ofTimeline = timeline.map((timelineRow) => placeTimelineRow(timelineRow, entries, narrator));
+  const main = ofTimeline.filter(
+    ({ timelineRow }) => timelineRow?.mark === 'violation' || !leftOut.has(timelineRow?.index),
+  );
+  const timelineLevels = timelineLevelsOf(main, ofTimeline, spans, narrator, block?.race !== undefined);
   // An arrow needs the row of its read, even if that row is not shown.
   const context = [...timelineLevels.keys()]
     .flatMap((index) => [index, graph.writtenAt(index)?.readIndex ?? index])
@@ -137,9 +139,9 @@ export function diagramOf({ trace, report, lastEvent, nodes, log }: RecordedRun,
   const events = entries
     .flatMap((entry, index) => (isShown(entry) && !isOutput(entry) ? index : []))
     .filter((index) => narrator.hasRow(index));
-  const anchors = block === undefined ? [entries.length] : steps.map(({ index }) => index);
+  const anchors = block === undefined ? [entries.length] : ofTimeline.map(({ index }) => index);
   const kept = new Set([...nearest(events, anchors, limits.rows), ...faults, ...context]);
-  for (const { index } of steps) kept.delete(index);
+  for (const { index } of ofTimeline) kept.delete(index);
   const others = Array.from(kept, (index): Placed => ({ index, draft: narrator.rowOf(index) }));
   const withLevel = (each: Placed): Placed => {
     const level = timelineLevels.get(each.index);
@@ -150,7 +152,7 @@ export function diagramOf({ trace, report, lastEvent, nodes, log }: RecordedRun,
   const output = lines
     .slice(-limits.rows)
     .map(({ index, entry, line }) => ({ index, draft: narrator.outputOf(entry, line) }));
-  const placed: Placed[] = [...output, ...[...steps, ...others].map(withLevel)].sort(
+  const placed: Placed[] = [...output, ...[...ofTimeline, ...others].map(withLevel)].sort(
     (one, other) => one.index - other.index,
   );
   const numbered = renumber(placed, spans, columns, limits);
@@ -172,7 +174,7 @@ export function diagramOf({ trace, report, lastEvent, nodes, log }: RecordedRun,
     ...numbered,
     nodes: columns.map(graph.nameOf),
     tableNodes: columns.flatMap((id, column) => (evidence?.stateTable?.nodes.includes(graph.nameOf(id)) ? column : [])),
-    mainRows: ofBlock.map((step) => placed.findIndex((each) => each.step === step)),
+    mainRows: ofBlock.map((timelineRow) => placed.findIndex((each) => each.timelineRow === timelineRow)),
     states,
     omitted,
   };
@@ -194,8 +196,8 @@ function nearest(indices: readonly number[], anchors: readonly number[], count: 
 }
 
 /**
- * Adds the rows of a state table to the timeline. Returns the step of each row of the block, from top to bottom, and
- * the trace entries of the steps that the block has left out.
+ * Adds the rows of a state table to the timeline. Returns the timeline row of each row of the block, from top to
+ * bottom, and the trace entries of the rows that the block has left out.
  */
 function withBlock(
   report: RunReport,
@@ -203,12 +205,14 @@ function withBlock(
   firstRowOf: (event: number) => number | undefined,
 ) {
   const timeline = [...report.timeline];
-  const stepOf = ({ index }: Step) =>
-    timeline.find((step) => (index === undefined ? step.mark === 'violation' : step.index === index));
+  const inTimeline = ({ index }: BlockRow) =>
+    timeline.find((timelineRow) =>
+      index === undefined ? timelineRow.mark === 'violation' : timelineRow.index === index,
+    );
   const ofTable = (block?.stateTable?.rows ?? []).map(({ atUs, event, text }) => {
-    const step = { atUs, event, actor: '', text, index: firstRowOf(event) };
-    if (stepOf(step) === undefined) timeline.push(step);
-    return step;
+    const timelineRow = { atUs, event, actor: '', text, index: firstRowOf(event) };
+    if (inTimeline(timelineRow) === undefined) timeline.push(timelineRow);
+    return timelineRow;
   });
   const { paths, steps = [], connections = [] } = block ?? {};
   const rows = [...(paths?.rows ?? []), ...steps, ...ofTable, ...connections.flatMap(({ requests }) => requests)];
@@ -218,7 +222,11 @@ function withBlock(
   ];
   const leftOut = new Set<number | undefined>(ranked.flat().flatMap(({ index }) => index ?? []));
   for (const { index } of rows) leftOut.delete(index);
-  return { timeline, ofBlock: rows.map((row) => defined(stepOf(row), 'the step of a row of the block')), leftOut };
+  return {
+    timeline,
+    ofBlock: rows.map((row) => defined(inTimeline(row), 'the timeline row of a row of the block')),
+    leftOut,
+  };
 }
 
 /** Converts trace entry indices to row indices, and node ids to column indices. */
@@ -242,8 +250,8 @@ function renumber(placed: readonly Placed[], spans: readonly Span[], nodes: read
         payload: payloads.get(draft),
       };
     }),
-    timeline: placed.flatMap(({ step }, row) =>
-      step ? { row, actor: step.actor, text: step.text, source: step.source } : [],
+    timeline: placed.flatMap(({ timelineRow }, row) =>
+      timelineRow ? { row, actor: timelineRow.actor, text: timelineRow.text, source: timelineRow.source } : [],
     ),
     spans: spans.map((span) => ({
       kind: span.kind,
@@ -255,28 +263,28 @@ function renumber(placed: readonly Placed[], spans: readonly Span[], nodes: read
 }
 
 /**
- * Converts a timeline step to a row labelled with the step's text. An arrow keeps its own label, which says what was
+ * Converts a timeline row to a diagram row with the same text. An arrow keeps its own label, which says what was
  * sent.
  */
-function placeStep(step: TimelineStep, entries: readonly TraceEntry[], narrator: Narrator): Placed {
-  const { index, event, atUs, mark } = step;
-  const label = sentenceOf(step);
+function placeTimelineRow(timelineRow: TimelineRow, entries: readonly TraceEntry[], narrator: Narrator): Placed {
+  const { index, event, atUs, mark } = timelineRow;
+  const label = sentenceOf(timelineRow);
   if (index === undefined) {
     const draft: DraftRow = { event, atUs, node: 0, kind: mark ?? 'step', level: 'timeline', label, messageIds: [] };
-    return { index: entries.findLastIndex((entry) => entry.event <= event) + 0.5, draft, step };
+    return { index: entries.findLastIndex((entry) => entry.event <= event) + 0.5, draft, timelineRow };
   }
   const row = narrator.rowOf(index);
   const words = row.to === undefined && { label, kind: mark ?? row.kind };
-  return { index, draft: { ...row, ...words }, step };
+  return { index, draft: { ...row, ...words }, timelineRow };
 }
 
 /**
- * Returns the level of each trace entry that is needed to draw a timeline: its steps, the write that sent the data of
- * each read, and the end of each fault. In a race, one step may stand for a request and its reply.
+ * Returns the level of each trace entry that is needed to draw a timeline: its rows, the write that sent the data of
+ * each read, and the end of each fault. In a race, one row may stand for a request and its reply.
  */
 function timelineLevelsOf(
   main: readonly Placed[],
-  steps: readonly Placed[],
+  ofTimeline: readonly Placed[],
   spans: readonly Span[],
   narrator: Narrator,
   isRace: boolean,
@@ -290,7 +298,7 @@ function timelineLevelsOf(
         spans.find(({ from }) => from === index)?.to,
       ])
       .flatMap((index) => (index === undefined ? [] : [[index, level] as const]));
-  return new Map([...withLevel('timeline', steps), ...withLevel('main', main)]);
+  return new Map([...withLevel('timeline', ofTimeline), ...withLevel('main', main)]);
 }
 
 function isOutput(entry: TraceEntry): boolean {

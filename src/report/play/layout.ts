@@ -150,9 +150,9 @@ function evenRows(names: readonly string[], maxLength: number): readonly (readon
 function curve(from: Point, to: Point, controlY: number): readonly Point[] {
   const length = Math.abs(to.x - from.x) + Math.abs(controlY - from.y) + Math.abs(to.y - controlY);
   // An even count puts a point at the middle of the curve, where a packet always has room.
-  const steps = 2 * Math.ceil(length / pointDistance / 2);
-  return Array.from({ length: steps + 1 }, (_, step) => {
-    const t = step / steps;
+  const segmentCount = 2 * Math.ceil(length / pointDistance / 2);
+  return Array.from({ length: segmentCount + 1 }, (_, nth) => {
+    const t = nth / segmentCount;
     return {
       x: from.x + (to.x - from.x) * t * t * (3 - 2 * t),
       y: controlY + (from.y - controlY) * (1 - t) ** 3 + (to.y - controlY) * t ** 3,

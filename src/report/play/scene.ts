@@ -42,7 +42,7 @@ export interface MenuEntry {
   readonly runs: readonly BaseRun[];
 }
 
-/** A run before the user's actions. Its case has only recorded steps. */
+/** A run before the user's actions. Its case has only recorded actions. */
 export interface BaseRun {
   readonly saved: Omit<SavedRun, 'case'>;
   /** From `printCase`, because JSON cannot hold the bytes of a message. */
@@ -72,7 +72,7 @@ export type WorkerReply =
   | ({ readonly kind: 'explained' } & Pick<Scene, 'diagram' | 'findings'>)
   | { readonly kind: 'error'; readonly message: string };
 
-/** A fault that the user can turn on and off: a step of the case, or a pin for a packet, a disk or a clock. */
+/** A fault that the user can turn on and off: an action of the case, or a pin for a packet, a disk or a clock. */
 export interface FaultSwitch {
   readonly id: string;
   readonly label: string;

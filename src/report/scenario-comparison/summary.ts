@@ -10,7 +10,7 @@ import { commandOf, type FailureFiles, isOpen, waivedFacts } from '../entries.ts
 import { kindInWords } from '../finding.ts';
 import { formatAverage, formatCount, pluralize, shortDuration } from '../format.ts';
 import { loadText } from '../latency.ts';
-import { hasOnlyShortRun, nextStepOf } from '../search-verdict.ts';
+import { hasOnlyShortRun, nextCommandOf } from '../search-verdict.ts';
 import { type Fact, fact, mergeFacts } from '../summary.ts';
 import { verdictStyles } from '../text.ts';
 import type { ScenarioComparison, ScenarioRow } from './rows.ts';
@@ -127,7 +127,7 @@ function factsOf(results: readonly VariantResult[], prefix: string, files: Failu
   const namesOf = (some: readonly VariantResult[]) => prefix + some.map(({ variant }) => variant.label).join(', ');
   const withRuns = results.filter(({ scenario }) => scenario.counters.runs > 0);
   const [next] = results.flatMap(({ scenario, report }) =>
-    scenario.verdict === 'inconclusive' ? (nextStepOf(report) ?? []) : [],
+    scenario.verdict === 'inconclusive' ? (nextCommandOf(report) ?? []) : [],
   );
   return [
     ...mergeFacts(withRuns, coverageFacts, namesOf),

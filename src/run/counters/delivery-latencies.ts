@@ -6,12 +6,12 @@ import type { DeadlineCounts, LatencySeries, Percentiles } from '../result.ts';
 import { Histogram } from './histogram.ts';
 import { TimeBuckets } from './time-buckets.ts';
 
-const firstStepUs = 50_000;
+const firstWidthUs = 50_000;
 
 export class DeliveryLatencies {
   /** Null unless the scenario states one. */
   readonly deadlineUs: number | null;
-  readonly #bySentUs = new TimeBuckets<Histogram>(firstStepUs, {
+  readonly #bySentUs = new TimeBuckets<Histogram>(firstWidthUs, {
     create: () => new Histogram(),
     merge: (target, other) => target.addAll(other),
   });
@@ -40,12 +40,12 @@ export class DeliveryLatencies {
   }
 
   series(): LatencySeries {
-    const { stepUs, buckets } = this.#bySentUs;
+    const { widthUs, buckets } = this.#bySentUs;
     const points = buckets.flatMap((histogram, index) =>
       histogram === undefined
         ? []
-        : { sentUs: index * stepUs, count: histogram.count, latencyUs: histogram.percentiles },
+        : { sentUs: index * widthUs, count: histogram.count, latencyUs: histogram.percentiles },
     );
-    return { stepUs, points };
+    return { stepUs: widthUs, points };
   }
 }

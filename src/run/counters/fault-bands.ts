@@ -10,15 +10,15 @@ const maxExactBands = 32;
 
 /**
  * Faults with one name share a band if they begin and end together. If that gives too many bands, they share one if
- * they begin in the same of 256 steps, and either all end or none does.
+ * they begin in the same of 256 buckets, and either all end or none does.
  */
 export function faultBandsOf(periods: readonly FaultPeriod[], endUs: number): readonly FaultBand[] {
   const inOrder = periods.toSorted((one, other) => one.startUs - other.startUs);
-  const stepOf = (atUs: number) => Math.floor((maxBuckets * atUs) / (endUs + 1));
+  const bucketOf = (atUs: number) => Math.floor((maxBuckets * atUs) / (endUs + 1));
   const groups = groupBy(inOrder, ({ name }) => name).flatMap((ofName) => {
     const exact = groupBy(ofName, (each) => `${each.startUs} ${each.endUs}`);
     if (exact.length <= maxExactBands) return exact;
-    return groupBy(ofName, (each) => `${stepOf(each.startUs)} ${each.endUs === null}`);
+    return groupBy(ofName, (each) => `${bucketOf(each.startUs)} ${each.endUs === null}`);
   });
   return groups.map(bandOf).sort((one, other) => one.startUs - other.startUs);
 }

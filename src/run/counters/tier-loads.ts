@@ -12,7 +12,7 @@ import { TimeBuckets } from './time-buckets.ts';
 
 const secondUs = 1_000_000;
 /** Three doublings make it one second. */
-const firstStepUs = 125_000;
+const firstWidthUs = 125_000;
 
 /** A bucket has one number for each tier. */
 type TierBuckets = TimeBuckets<number[]>;
@@ -36,7 +36,7 @@ export class TierLoads implements Property {
     this.#tiers = groupBy(participants, ({ spec }) => groupOf(spec));
     const { length } = this.#tiers;
     this.#tierIndexes = new Uint32Array(nodes.length).fill(length);
-    this.#packets = tierBuckets(firstStepUs, length + 1, (one, other) => one + other);
+    this.#packets = tierBuckets(firstWidthUs, length + 1, (one, other) => one + other);
     this.#peaks = tierBuckets(secondUs, length, Math.max);
     this.#tiers.forEach((members, tierIndex) => {
       for (const node of members) this.#watch(node, tierIndex);
@@ -68,18 +68,18 @@ export class TierLoads implements Property {
   /** Work that is due after `endUs` does not count. */
   measure(endUs: number): { readonly busiestNode: BusiestNode | null; readonly series: LoadSeries } {
     for (const { node } of this.#meters) node.capacity?.reportBusyTime(endUs);
-    // Both series reach the end of the run. A step of the packets then lies within one step of the peaks.
+    // Both series reach the end of the run. A bucket of the packets then lies within one bucket of the peaks.
     for (const buckets of [this.#packets, this.#peaks]) buckets.at(endUs);
-    const { stepUs, buckets: steps } = this.#packets;
+    const { widthUs, buckets } = this.#packets;
     const tiers = this.#tiers.map((members, tierIndex): TierLoad => {
       const hasCapacity = members.some(({ spec }) => spec.capacity !== undefined);
       const series = hasCapacity ? this.#peaks : this.#packets;
       // The microseconds of a second are its parts per million.
-      const values = steps.map((_, step) => series.at(step * stepUs)[tierIndex] ?? 0);
+      const values = buckets.map((_, bucket) => series.at(bucket * widthUs)[tierIndex] ?? 0);
       const unit = hasCapacity ? 'busy-ppm' : 'packets';
       return { name: groupOf(members[0].spec), nodes: members.length, unit, values };
     });
-    return { busiestNode: this.#busiestNode(), series: { stepUs, tiers } };
+    return { busiestNode: this.#busiestNode(), series: { stepUs: widthUs, tiers } };
   }
 
   #switchTo(traffic: Traffic): void {
@@ -138,8 +138,8 @@ class NodeMeter implements BusyTimeListener {
   }
 }
 
-function tierBuckets(stepUs: number, length: number, combine: (one: number, other: number) => number): TierBuckets {
-  return new TimeBuckets(stepUs, {
+function tierBuckets(widthUs: number, length: number, combine: (one: number, other: number) => number): TierBuckets {
+  return new TimeBuckets(widthUs, {
     create: () => new Array<number>(length).fill(0),
     merge(target, other) {
       for (let index = 0; index < length; index++) target[index] = combine(target[index] ?? 0, other[index] ?? 0);

@@ -13,17 +13,17 @@ export interface BucketType<Bucket> {
 
 export class TimeBuckets<Bucket> {
   readonly #type: BucketType<Bucket>;
-  #stepUs: number;
+  #widthUs: number;
   #buckets: (Bucket | undefined)[] = [];
 
-  constructor(firstStepUs: number, type: BucketType<Bucket>) {
-    this.#stepUs = firstStepUs;
+  constructor(firstWidthUs: number, type: BucketType<Bucket>) {
+    this.#widthUs = firstWidthUs;
     this.#type = type;
   }
 
   /** The width of each bucket. */
-  get stepUs(): number {
-    return this.#stepUs;
+  get widthUs(): number {
+    return this.#widthUs;
   }
 
   /** Ends with the last bucket in use. An unused bucket is undefined. */
@@ -33,18 +33,18 @@ export class TimeBuckets<Bucket> {
 
   /** Returns the bucket that contains the time. It is valid until the next call. */
   at(atUs: number): Bucket {
-    return this.#buckets[Math.floor(atUs / this.#stepUs)] ?? this.#add(atUs);
+    return this.#buckets[Math.floor(atUs / this.#widthUs)] ?? this.#add(atUs);
   }
 
   #add(atUs: number): Bucket {
-    while (atUs >= maxBuckets * this.#stepUs) this.#doubleStep();
-    const index = Math.floor(atUs / this.#stepUs);
+    while (atUs >= maxBuckets * this.#widthUs) this.#doubleWidth();
+    const index = Math.floor(atUs / this.#widthUs);
     while (this.#buckets.length <= index) this.#buckets.push(undefined);
     this.#buckets[index] ??= this.#type.create();
     return this.#buckets[index];
   }
 
-  #doubleStep(): void {
+  #doubleWidth(): void {
     const merged: (Bucket | undefined)[] = [];
     for (let index = 0; index < this.#buckets.length; index += 2) {
       const earlier = this.#buckets[index];
@@ -53,6 +53,6 @@ export class TimeBuckets<Bucket> {
       merged.push(earlier ?? later);
     }
     this.#buckets = merged;
-    this.#stepUs *= 2;
+    this.#widthUs *= 2;
   }
 }

@@ -31,9 +31,9 @@ export function boundsOf(execution: Execution): Bounds {
     bounds.hasLineBreaks ||= bytes.includes(lineFeed);
   }
   const healUs = Math.min(simulator.nowUs, workloadStartUs + chaosEndUs);
-  for (const { step, when, atUs } of nemesis.injectedFaults) {
-    if (originOf(step.timing) === 'adversary') continue;
-    const { us = 0 } = lengthOfFault(step) ?? {};
+  for (const { action, when, atUs } of nemesis.injectedFaults) {
+    if (originOf(action.timing) === 'adversary') continue;
+    const { us = 0 } = lengthOfFault(action) ?? {};
     // A fault triggered by an event lasts its full duration. Other faults are cut off when the fault-injection phase
     // ends.
     const endUs = 'after' in when ? simulator.nowUs : healUs;

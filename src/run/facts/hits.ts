@@ -37,7 +37,7 @@ export class FaultHits {
   constructor(execution: Execution, tests: readonly TestResult[]) {
     this.#execution = execution;
     this.#tests = tests;
-    const injected = execution.nemesis.injectedFaults.filter(({ step }) => classOfFault(step.verb) !== undefined);
+    const injected = execution.nemesis.injectedFaults.filter(({ action }) => classOfFault(action.verb) !== undefined);
     const operations = execution.phases.performedOperations.filter(({ operation }) => classOfOperation(operation));
     this.#faults = [
       ...injected.map(({ atUs, nodes }) => ({ atUs, groups: this.#groupsOf(nodes) })),

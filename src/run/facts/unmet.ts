@@ -104,11 +104,11 @@ function countOfRule(rule: number, { faults, nemesis }: RunCounts): number {
 function configuredFaults(scenario: Scenario, runCounts: RunCounts): readonly ConfiguredFault[] {
   const { faults, nemesis } = runCounts;
   const configured: ConfiguredFault[] = [];
-  const crashes = nemesis.rules.filter((step) => kindOf(step).victims !== undefined);
+  const crashes = nemesis.rules.filter((action) => kindOf(action).victims !== undefined);
   const hasStatedCrash = crashes.some(({ timing }) => timing.kind !== 'adversary');
-  for (const [rule, step] of nemesis.rules.entries()) {
-    const { id, atLeast, timing, isInStartup } = step;
-    if (timing.kind === 'adversary' && hasStatedCrash && crashes.includes(step)) continue;
+  for (const [rule, action] of nemesis.rules.entries()) {
+    const { id, atLeast, timing, isInStartup } = action;
+    if (timing.kind === 'adversary' && hasStatedCrash && crashes.includes(action)) continue;
     const isInPhase = rule >= scenario.faults.length && !isInStartup;
     if (atLeast?.count === 0 || isInPhase) continue;
     const kind = nemesis.rulesOutsideModel.has(rule) ? 'outside-model' : 'fault-rule';

@@ -3,7 +3,7 @@
  * at the very time of the last operation, and no event of that operation could trigger a fault.
  */
 import type { MessageId, NodeId, Operation, Property, RoomId } from '../../contract/index.ts';
-import type { Steps } from '../steps.ts';
+import type { Coroutine } from '../coroutine.ts';
 import type { Nemesis } from './nemesis.ts';
 
 const pollIntervalUs = 10_000;
@@ -33,7 +33,7 @@ export class OpenOperations implements Property {
 }
 
 /** The wait needs `limitUs`, because a sender may crash, or may never report outcomes. */
-export function* awaitTriggers(nemesis: Nemesis, operations: OpenOperations, limitUs: number): Steps {
+export function* awaitTriggers(nemesis: Nemesis, operations: OpenOperations, limitUs: number): Coroutine {
   for (let leftUs = limitUs; leftUs > 0 && nemesis.awaitsTrigger; leftUs -= pollIntervalUs) {
     // Wait before the first look, because the last operation may come later in this microsecond.
     yield Math.min(leftUs, pollIntervalUs);
@@ -45,6 +45,6 @@ export function* awaitTriggers(nemesis: Nemesis, operations: OpenOperations, lim
  * A shrunk case heals right after its last fault. On changed code, the event of that fault may come a little later, and
  * the heal must not take the fault away.
  */
-export function* awaitRecordedFaults(nemesis: Nemesis): Steps {
+export function* awaitRecordedFaults(nemesis: Nemesis): Coroutine {
   if (nemesis.awaitsRecordedFault) yield pollIntervalUs;
 }

@@ -1,7 +1,7 @@
 /**
- * The nemesis (Jepsen's name) decides when each rule injects its fault. A rule is a fault step of the case, and `rule`
- * below is its index in `faultsOf`. Faults of different rules may overlap. Random faults of packets, disks and clocks
- * are decided elsewhere.
+ * The nemesis (Jepsen's name) decides when each rule injects its fault. A rule is a scheduled fault of the case, and
+ * `rule` below is its index in `faultsOf`. Faults of different rules may overlap. Random faults of packets, disks and
+ * clocks are decided elsewhere.
  */
 
 import { assert, defined } from '../../base/assert.ts';
@@ -16,7 +16,7 @@ import type { InjectionContext } from '../../scenario/faults/define.ts';
 import type { Extensions } from '../../scenario/faults/extensions.ts';
 import { type FaultAction, kindOf } from '../../scenario/faults/index.ts';
 import type { TriggerEvent } from '../../scenario/faults/match-event.ts';
-import { type FaultStep, faultsOf, isRepeated, nameOfStep, originOf, withIds } from '../../scenario/index.ts';
+import { faultsOf, isRepeated, nameOfFault, originOf, type ScheduledFault, withIds } from '../../scenario/index.ts';
 import type { FaultRule, FaultTime, RecordedTiming, Scenario, Target } from '../../scenario/types.ts';
 import { type CrashPoint, packetOf } from '../../simulator/index.ts';
 import {
@@ -33,7 +33,7 @@ import { CrashPointNames, type EventNames, Triggers } from './triggers.ts';
 
 /** A fault that was injected. It caused the events numbered from `after` (exclusive) to `until` (inclusive). */
 export interface InjectedFault {
-  readonly step: FaultStep;
+  readonly action: ScheduledFault;
   readonly fault: FaultId;
   readonly when: FaultTime;
   readonly atUs: number;
@@ -63,7 +63,7 @@ interface Period {
 }
 
 export interface NemesisOptions extends FaultContextOptions {
-  readonly steps: Pick<Scenario, 'faults' | 'tests'>;
+  readonly actions: Pick<Scenario, 'faults' | 'tests'>;
   /** The latest time at which a repeating (`every`) rule may inject a fault. */
   readonly chaosEndUs: number;
   /** `earliestEndUs` counts from the start of the workload here. */
@@ -94,7 +94,7 @@ export class Nemesis {
   /** The messages and commands of the adversary. Their times count from the start of the workload. */
   readonly adversaryOperations: TimedOperation[] = [];
   readonly #simulator: SimulatorControl;
-  readonly #rules: readonly FaultStep[];
+  readonly #rules: readonly ScheduledFault[];
   /** The rules before this index are outside the tests. */
   readonly #firstOfTests: number;
   readonly #context: FaultContext;
@@ -128,9 +128,9 @@ export class Nemesis {
     this.chosenFaults = new ChosenFaults(options.simulator, this.#last);
     this.#adversaryOptions = options.adversary;
     this.#votersOf = options.votersOf;
-    const rules = faultsOf(options.steps);
+    const rules = faultsOf(options.actions);
     this.#rules = rules;
-    this.#firstOfTests = options.steps.faults.length;
+    this.#firstOfTests = options.actions.faults.length;
     this.#context = new FaultContext(options, () => this.onChange());
     this.#chaosEndUs = options.chaosEndUs;
     this.#faultCounts = rules.map(() => 0);
@@ -143,7 +143,7 @@ export class Nemesis {
       if (isInStartup) this.#startRule(rule, { startUs: 0, endUs: 0 });
   }
 
-  get rules(): readonly FaultStep[] {
+  get rules(): readonly ScheduledFault[] {
     return this.#rules;
   }
 
@@ -157,10 +157,10 @@ export class Nemesis {
     return this.#faultCounts;
   }
 
-  /** The names of the steps that have injected no fault, because their connection did not exist. */
-  get stepsWithoutConnection(): readonly string[] {
+  /** The names of the actions that have injected no fault, because their connection did not exist. */
+  get faultsWithoutConnection(): readonly string[] {
     const rules = [...this.#rulesWithoutConnection].filter((rule) => this.#faultCounts[rule] === 0);
-    return rules.map((rule) => nameOfStep(itemAt(this.#rules, rule)));
+    return rules.map((rule) => nameOfFault(itemAt(this.#rules, rule)));
   }
 
   /** The names of the rules, as used in decision IDs. */
@@ -199,7 +199,7 @@ export class Nemesis {
     // A run without a seed has no random faults.
     if (key === 0) return;
     const attempts = rules.map(() => 0);
-    const isPending = ({ timing }: FaultStep, rule: number) =>
+    const isPending = ({ timing }: ScheduledFault, rule: number) =>
       originOf(timing) !== 'adversary' && (timing.kind === 'every' || this.#faultCounts[rule] === 0);
     this.#adversary = new Adversary({
       simulator,
@@ -236,9 +236,9 @@ export class Nemesis {
   }
 
   /** Starts the faults of a phase that begins now. */
-  startPhase(steps: readonly FaultStep[], tripUs: number): void {
+  startPhase(actions: readonly ScheduledFault[], tripUs: number): void {
     const period = { startUs: this.#simulator.nowUs, endUs: Number.POSITIVE_INFINITY, tripUs };
-    for (const step of steps) if (!step.isInStartup) this.#startRule(this.#rules.indexOf(step), period);
+    for (const action of actions) if (!action.isInStartup) this.#startRule(this.#rules.indexOf(action), period);
   }
 
   /**
@@ -251,15 +251,15 @@ export class Nemesis {
   }
 
   /** Injects a fault that no rule of the case has, because a test has only just chosen it. It is recorded like any. */
-  injectNow(action: FaultAction): void {
+  injectNow(given: FaultAction): void {
     const when = { atUs: this.#simulator.nowUs - this.#workloadStartUs };
-    const step = itemAt(
-      withIds([{ ...action, timing: { kind: 'at', ...when }, atLeast: undefined } as const], this.#rules),
+    const action = itemAt(
+      withIds([{ ...given, timing: { kind: 'at', ...when }, atLeast: undefined } as const], this.#rules),
       0,
     );
-    const fault = { nth: this.#injectedFaults.length + 1, ...step.id };
+    const fault = { nth: this.#injectedFaults.length + 1, ...action.id };
     if (this.#mayInject)
-      this.#injectStep(step, fault, when, this.#injectionOf(new FaultDecisions(this.#context, fault)));
+      this.#injectAction(action, fault, when, this.#injectionOf(new FaultDecisions(this.#context, fault)));
   }
 
   /** Stops a rule, so that it no longer repeats and no event triggers it. */
@@ -439,7 +439,7 @@ export class Nemesis {
     if (!this.#mayInject) return;
     const faultRule = itemAt(this.#rules, rule);
     const refusalCountBefore = this.#context.refusalCount;
-    const isInjected = this.#injectStep(faultRule, { nth, ...faultRule.id }, when, injection);
+    const isInjected = this.#injectAction(faultRule, { nth, ...faultRule.id }, when, injection);
     if (this.#context.refusalCount > refusalCountBefore) this.rulesOutsideModel.add(rule);
     if (!isInjected && kindOf(faultRule).needsConnection) this.#rulesWithoutConnection.add(rule);
     if (!isInjected) return;
@@ -451,13 +451,13 @@ export class Nemesis {
     this.onChange();
   }
 
-  #injectStep(step: FaultStep, fault: FaultId, when: FaultTime, injection: InjectionContext): boolean {
+  #injectAction(action: ScheduledFault, fault: FaultId, when: FaultTime, injection: InjectionContext): boolean {
     const simulator = this.#simulator;
     assert(simulator.runningHost === undefined, 'a fault is injected between two handlers');
     const after = simulator.events;
-    if (!kindOf(step).inject(step, injection)) return false;
+    if (!kindOf(action).inject(action, injection)) return false;
     const nodes = injection.draw.hitNodes;
-    this.#injectedFaults.push({ step, fault, when, atUs: simulator.nowUs, after, until: simulator.events, nodes });
+    this.#injectedFaults.push({ action, fault, when, atUs: simulator.nowUs, after, until: simulator.events, nodes });
     return true;
   }
 

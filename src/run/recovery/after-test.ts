@@ -4,7 +4,7 @@
  */
 import { assert } from '../../base/assert.ts';
 import { allowsMissedMessages } from '../../contract/guarantees.ts';
-import { type Steps, unless } from '../steps.ts';
+import { type Coroutine, unless } from '../coroutine.ts';
 import { awaitRecovery, awaitUnlessDown, endProbes, type RecoveryOptions } from './await-recovery.ts';
 import type { Probes } from './probes.ts';
 
@@ -17,7 +17,7 @@ export interface AfterTestOptions extends RecoveryOptions {
  * Prepares the run for its next test, and returns whether the system has recovered. Missing messages are declared lost,
  * so that no later test waits for them.
  */
-export function* recoverBetweenTests(options: AfterTestOptions, createProbes: () => Probes): Steps<boolean> {
+export function* recoverBetweenTests(options: AfterTestOptions, createProbes: () => Probes): Coroutine<boolean> {
   options.wait.beginRecovery();
   const hasRecovered = yield* unless(() => needsHeal(options), recover(options, createProbes));
   endProbes(options);
@@ -28,12 +28,12 @@ export function* recoverBetweenTests(options: AfterTestOptions, createProbes: ()
  * After the last test, gives active faults time to end. This wait sends nothing and reports nothing, so a replay without
  * test scripts can reproduce it.
  */
-export function* awaitTimeToHeal(options: RecoveryOptions): Steps {
+export function* awaitTimeToHeal(options: RecoveryOptions): Coroutine {
   options.wait.beginRecovery();
   yield* unless(() => needsHeal(options), awaitEndOfFaults(options));
 }
 
-function* recover(options: AfterTestOptions, createProbes: () => Probes): Steps<boolean> {
+function* recover(options: AfterTestOptions, createProbes: () => Probes): Coroutine<boolean> {
   const { simulator, checker, wait, stalledMessages } = options;
   assert(!stalledMessages.hasTimedOut, 'the previous test has left no wait open');
   if (!(yield* awaitEndOfFaults(options))) return false;
@@ -56,7 +56,7 @@ function* recover(options: AfterTestOptions, createProbes: () => Probes): Steps<
 }
 
 /** Returns false if a program is in a crash loop, or a protocol is overloaded. */
-function* awaitEndOfFaults(options: RecoveryOptions): Steps<boolean> {
+function* awaitEndOfFaults(options: RecoveryOptions): Coroutine<boolean> {
   const { outcome } = yield* awaitUnlessDown(options.wait, () => !hasFaults(options));
   return outcome !== 'down';
 }

@@ -9,9 +9,9 @@
  *    ones, as in step 2.
  */
 import { assert } from '../../base/assert.ts';
+import type { Coroutine } from '../coroutine.ts';
 import type { TierLoads } from '../counters/tier-loads.ts';
 import { findNotReady, watchStartup } from '../setup/startup.ts';
-import type { Steps } from '../steps.ts';
 import type { StuckSymptom } from '../stuck.ts';
 import { type Probes, probeGapUs } from './probes.ts';
 import type { StalledMessageWatch } from './stalled-messages.ts';
@@ -39,7 +39,7 @@ export type Recovery =
   | { readonly outcome: 'down'; readonly symptom: StuckSymptom };
 
 /** The caller must call `endProbes` afterwards, even if it abandons this generator. */
-export function* awaitRecovery(options: RecoveryOptions, rules: RecoveryRules): Steps<Recovery> {
+export function* awaitRecovery(options: RecoveryOptions, rules: RecoveryRules): Coroutine<Recovery> {
   const { simulator, heal, wait, stalledMessages } = options;
   assert(wait.probes === undefined, 'the probes of the previous recovery have ended');
   const startup = yield* awaitUnlessDown(wait, watchStartup(simulator, heal.withinUs));
@@ -61,7 +61,7 @@ export function endProbes({ wait, loads }: RecoveryOptions): void {
 }
 
 /** Waits until `isDone`, or until a program is in a crash loop. A timeout during an overload counts as `down` too. */
-export function* awaitUnlessDown(wait: RecoveryWait, isDone: () => boolean): Steps<Recovery> {
+export function* awaitUnlessDown(wait: RecoveryWait, isDone: () => boolean): Coroutine<Recovery> {
   let symptom: StuckSymptom | undefined;
   const hasEnded = yield* wait.until(() => {
     if (isDone()) return true;
@@ -73,7 +73,7 @@ export function* awaitUnlessDown(wait: RecoveryWait, isDone: () => boolean): Ste
   return { outcome: hasEnded ? 'recovered' : 'timed-out' };
 }
 
-function* probe(options: RecoveryOptions, rules: RecoveryRules): Steps<Recovery> {
+function* probe(options: RecoveryOptions, rules: RecoveryRules): Coroutine<Recovery> {
   const { heal, wait, stalledMessages } = options;
   const probes = rules.createProbes();
   wait.probes = probes;

@@ -188,6 +188,6 @@ function lengthUsOf({ startUs, samples }: BusyPeriod): number {
 /** Picks a few evenly spaced samples, including the first and the last. */
 function evenlySpaced(samples: readonly BacklogSample[]): readonly BacklogSample[] {
   if (samples.length <= maxReportedSamples) return samples;
-  const step = (samples.length - 1) / (maxReportedSamples - 1);
-  return Array.from({ length: maxReportedSamples }, (_, nth) => itemAt(samples, Math.round(nth * step)));
+  const stride = (samples.length - 1) / (maxReportedSamples - 1);
+  return Array.from({ length: maxReportedSamples }, (_, nth) => itemAt(samples, Math.round(nth * stride)));
 }

@@ -15,8 +15,8 @@ import type { Read } from '../../checker/index.ts';
 import type { NodeId, RoomId } from '../../contract/index.ts';
 import { formatDuration } from '../../scenario/index.ts';
 import type { FinalReader, ReadBack, SimNode } from '../../simulator/index.ts';
+import type { Coroutine } from '../coroutine.ts';
 import type { FinalReads } from '../result.ts';
-import type { Steps } from '../steps.ts';
 import type { StuckSymptom } from '../stuck.ts';
 import { awaitUnlessDown } from './await-recovery.ts';
 import type { RecoveryContext } from './context.ts';
@@ -44,7 +44,7 @@ export interface FinalReadsOptions extends RecoveryContext {
 }
 
 /** Waits for the system to recover, and returns whether it did. A failure is recorded. */
-export type Recover = () => Steps<boolean>;
+export type Recover = () => Coroutine<boolean>;
 
 export class FinalReadsPhase {
   hasBegun = false;
@@ -72,7 +72,7 @@ export class FinalReadsPhase {
   }
 
   /** Runs the final reads. Returns a symptom if the system does not recover from the crash of all servers. */
-  *run(recover: Recover): Steps<StuckSymptom | undefined> {
+  *run(recover: Recover): Coroutine<StuckSymptom | undefined> {
     const { checker, hasFinalCrash, readBack, wait } = this.#context;
     this.#unusedReaders = [...readBack.finalReaders()];
     this.hasBegun = this.#unusedReaders.length > 0;
@@ -93,7 +93,7 @@ export class FinalReadsPhase {
    * Lets new clients read the history of each room. Returns true if they read at least one room, and no unread room is
    * left that an existing member could read instead.
    */
-  *#readHistory(): Steps<boolean> {
+  *#readHistory(): Coroutine<boolean> {
     const { checker, guarantees, historyReader } = this.#context;
     if (guarantees.history === 'none') return false;
     const rooms = [...checker.messages.rooms.keys()].filter(
@@ -107,7 +107,7 @@ export class FinalReadsPhase {
     return this.#readRooms.size > 0 && !needsMembers;
   }
 
-  *#readInstances(rooms: readonly RoomId[]): Steps {
+  *#readInstances(rooms: readonly RoomId[]): Coroutine {
     const sets = this.#context.readBack.instanceSets().filter((instances) => this.#isUsedByClients(instances));
     const groups = sets.map((instances) => {
       const readers = instances.map(() => this.#takeReader());
@@ -129,7 +129,7 @@ export class FinalReadsPhase {
    * loss, but means that this client cannot read history: even a server that lost its history would return the recent
    * probe messages.
    */
-  *#readUnrestricted(rooms: readonly RoomId[]): Steps {
+  *#readUnrestricted(rooms: readonly RoomId[]): Coroutine {
     const reader = yield* this.#read(this.#takeReader(), rooms);
     for (const read of rooms.flatMap((room) => reader.readOf(room) ?? [])) {
       if (read.items.length > 0) this.#record(read);
@@ -139,7 +139,7 @@ export class FinalReadsPhase {
     this.#recordFailure(reader.node, rooms.filter(isLeftUnread));
   }
 
-  *#read(finalReader: FinalReader, rooms: readonly RoomId[]): Steps<FreshClient> {
+  *#read(finalReader: FinalReader, rooms: readonly RoomId[]): Coroutine<FreshClient> {
     const reader = new FreshClient(this.#context, finalReader, rooms);
     yield* awaitReaders(this.#context.wait, [reader]);
     return reader;
@@ -149,7 +149,7 @@ export class FinalReadsPhase {
    * Crashes all servers and sends probe messages. Clients keep running, so the checker treats this crash as an ordinary
    * fault.
    */
-  *#crashAndProbe(recover: Recover): Steps<StuckSymptom | undefined> {
+  *#crashAndProbe(recover: Recover): Coroutine<StuckSymptom | undefined> {
     const { simulator, maxVirtualUs } = this.#context;
     const notReady = yield* this.#restartServers();
     if (notReady !== undefined) return notReady;
@@ -162,7 +162,7 @@ export class FinalReadsPhase {
     return undefined;
   }
 
-  *#crashAndRead(): Steps<StuckSymptom | undefined> {
+  *#crashAndRead(): Coroutine<StuckSymptom | undefined> {
     const { checker, wait } = this.#context;
     // First wait for pending deliveries. A probe message may have been acknowledged during the reads, and members
     // receive nothing after the crash.
@@ -187,7 +187,7 @@ export class FinalReadsPhase {
     }
   }
 
-  *#restartServers(): Steps<StuckSymptom | undefined> {
+  *#restartServers(): Coroutine<StuckSymptom | undefined> {
     const { simulator, heal, wait } = this.#context;
     this.firstCrashUs = Math.min(this.firstCrashUs, simulator.nowUs);
     const servers = this.#crashableServers;
@@ -209,7 +209,7 @@ export class FinalReadsPhase {
    * Reads the history with a new client after the crash of all servers. These rooms could be read before the crash, so
    * an empty history now means data loss, unless the client itself keeps failing.
    */
-  *#readAfterCrash(): Steps<StuckSymptom | undefined> {
+  *#readAfterCrash(): Coroutine<StuckSymptom | undefined> {
     const { simulator, checker, heal } = this.#context;
     const rooms = [...this.#readRooms];
     const finalReader = this.#takeReader();

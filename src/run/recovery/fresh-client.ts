@@ -6,7 +6,7 @@
 import type { Read } from '../../checker/index.ts';
 import type { MessageId, NodeId, RoomId } from '../../contract/index.ts';
 import type { FinalReader } from '../../simulator/index.ts';
-import type { Steps } from '../steps.ts';
+import type { Coroutine } from '../coroutine.ts';
 import type { RecoveryContext } from './context.ts';
 import type { HistoryReader } from './history-reader.ts';
 import type { RecoveryWait } from './wait.ts';
@@ -29,7 +29,7 @@ export interface ReaderContext extends RecoveryContext {
 }
 
 /** Waits until all readers are done, or none of them makes progress. `onPoll` may finish some of them early. */
-export function* awaitReaders(wait: RecoveryWait, readers: readonly FreshClient[], onPoll = () => {}): Steps {
+export function* awaitReaders(wait: RecoveryWait, readers: readonly FreshClient[], onPoll = () => {}): Coroutine {
   yield* wait.until(() => {
     onPoll();
     for (const reader of readers) reader.poll();

@@ -6,7 +6,7 @@
 import { itemAt, lastOf } from '../../base/lists.ts';
 import { formatDuration } from '../../scenario/index.ts';
 import type { SimNode, Simulator } from '../../simulator/index.ts';
-import type { Steps } from '../steps.ts';
+import type { Coroutine } from '../coroutine.ts';
 import type { StuckSymptom } from '../stuck.ts';
 import type { RecoveryWait } from './wait.ts';
 
@@ -16,7 +16,7 @@ export type Drain =
   | { readonly outcome: 'growing'; readonly symptom: StuckSymptom };
 
 /** Waits until each node with a capacity has been idle once. */
-export function* awaitDrain(simulator: Simulator, wait: RecoveryWait): Steps<Drain> {
+export function* awaitDrain(simulator: Simulator, wait: RecoveryWait): Coroutine<Drain> {
   const startUs = simulator.nowUs;
   const paced = simulator.participants.filter(({ pacer }) => pacer !== undefined);
   if (paced.length === 0) return { outcome: 'idle' };

@@ -10,7 +10,7 @@ import { hasServersBesidePeers } from '../../contract/groups.ts';
 import type { Model, NodeId } from '../../contract/index.ts';
 import { mayFail } from '../../scenario/faults/faulty-nodes.ts';
 import type { SimNode } from '../../simulator/index.ts';
-import type { Steps } from '../steps.ts';
+import type { Coroutine } from '../coroutine.ts';
 import type { RecoveryOptions } from './await-recovery.ts';
 import type { Recover } from './final-reads.ts';
 
@@ -19,7 +19,7 @@ interface PeerReplayOptions extends RecoveryOptions {
 }
 
 /** Call this only if the system has recovered. */
-export function* checkPeerReplay(options: PeerReplayOptions, recover: Recover): Steps {
+export function* checkPeerReplay(options: PeerReplayOptions, recover: Recover): Coroutine {
   const { simulator, checker } = options;
   if (!needsReplay(options)) return;
   const unread = new Set([...checker.messages.rooms.values()].filter(({ messages }) => messages.length > 0));
@@ -66,7 +66,7 @@ function replayOf(node: NodeId, room: Readonly<RoomRecord>, startedSeq: number):
 }
 
 /** Waits until the replays are complete. A shorter list of missing messages counts as progress. */
-function* awaitReplays(replays: () => readonly Read[], { checker, wait }: PeerReplayOptions): Steps {
+function* awaitReplays(replays: () => readonly Read[], { checker, wait }: PeerReplayOptions): Coroutine {
   let fewestMissing = Number.POSITIVE_INFINITY;
   yield* wait.until(() => {
     const missing = replays().reduce((sum, replay) => sum + checker.history.gapsOf(replay).expected.size, 0);

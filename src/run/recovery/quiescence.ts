@@ -8,7 +8,7 @@
 import type { NodeId } from '../../contract/index.ts';
 import { formatDuration } from '../../scenario/index.ts';
 import type { Simulator, SystemUnderTest } from '../../simulator/index.ts';
-import type { Steps } from '../steps.ts';
+import type { Coroutine } from '../coroutine.ts';
 import type { RecoveryOptions } from './await-recovery.ts';
 
 const pollIntervalUs = 10_000;
@@ -55,8 +55,8 @@ const minHops = 250;
 export function* awaitQuiescence(
   options: RecoveryOptions,
   { heartbeats, heartbeatsNeedTimers }: NonNullable<SystemUnderTest['quiescence']>,
-  awaitPending: () => Steps<boolean>,
-): Steps {
+  awaitPending: () => Coroutine<boolean>,
+): Coroutine {
   const { simulator, checker, replicas, damage, heal, wait } = options;
   const startUs = simulator.nowUs;
   const watch = new QuiescenceWatch({

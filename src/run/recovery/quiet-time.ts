@@ -4,7 +4,7 @@
  * of events.
  */
 import type { Simulator } from '../../simulator/index.ts';
-import type { Steps } from '../steps.ts';
+import type { Coroutine } from '../coroutine.ts';
 
 const minQuietUs = 2_000_000;
 const maxQuietUs = 120_000_000;
@@ -15,7 +15,7 @@ const eventsDivisor = 10;
 const minEvents = 2_000;
 
 /** Waits for twice the longest timer of any program, within the limits above. Returns the time that has passed. */
-export function* awaitQuietTime(simulator: Simulator, maxVirtualUs: number): Steps<number> {
+export function* awaitQuietTime(simulator: Simulator, maxVirtualUs: number): Coroutine<number> {
   const startUs = simulator.nowUs;
   const timersUs = simulator.participants.flatMap(({ spec }) => [...(spec.program?.timersUs ?? [])]);
   const longestTimerUs = timersUs.reduce((a, b) => Math.max(a, b), simulator.longestTimerUs);

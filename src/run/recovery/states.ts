@@ -6,8 +6,8 @@
 import { itemAt } from '../../base/lists.ts';
 import type { NodeId, RoomId } from '../../contract/index.ts';
 import type { NewDevice, ReadBack } from '../../simulator/index.ts';
+import type { Coroutine } from '../coroutine.ts';
 import type { FinalReads } from '../result.ts';
-import type { Steps } from '../steps.ts';
 import { awaitReaders, FreshClient, type ReaderContext } from './fresh-client.ts';
 
 type Context = ReaderContext & { readonly readBack: ReadBack };
@@ -19,7 +19,7 @@ interface Pair {
   readonly room: RoomId;
 }
 
-export function* compareStates(context: Context): Steps<FinalReads['states']> {
+export function* compareStates(context: Context): Coroutine<FinalReads['states']> {
   const { checker, guarantees, wait, readBack } = context;
   const { messages } = checker;
   const users = readBack.newDevices().filter((user) => pairsOf(user, user.node, context).length > 0);

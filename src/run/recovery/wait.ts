@@ -5,9 +5,9 @@
 import type { MessageId } from '../../contract/index.ts';
 import { formatDuration } from '../../scenario/index.ts';
 import type { Diagnosis, SimNode, Symptom } from '../../simulator/index.ts';
+import type { Coroutine } from '../coroutine.ts';
 import type { Nemesis } from '../nemesis/nemesis.ts';
 import type { StuckCause } from '../result.ts';
-import type { Steps } from '../steps.ts';
 import type { RecoveryContext } from './context.ts';
 import { crashPartlyCutOff } from './heal-quorum.ts';
 import type { LoopWatch } from './loops.ts';
@@ -124,7 +124,7 @@ export class RecoveryWait {
   }
 
   /** Waits until `isDone`, which is called at once and after each poll. Returns false if the wait times out. */
-  *until(isDone: () => boolean): Steps<boolean> {
+  *until(isDone: () => boolean): Coroutine<boolean> {
     const { simulator, heal, nemesis, replicas } = this.#context;
     const startUs = simulator.nowUs;
     this.onProgress();

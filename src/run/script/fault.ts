@@ -5,7 +5,7 @@
  */
 import { itemAt } from '../../base/lists.ts';
 import { kindOf } from '../../scenario/faults/index.ts';
-import type { FaultStep } from '../../scenario/index.ts';
+import type { ScheduledFault } from '../../scenario/index.ts';
 import { ruleName } from '../../simulator/random/index.ts';
 import type { ScriptContext } from './context.ts';
 
@@ -13,13 +13,13 @@ export class ScriptFault {
   readonly lastPhase: number;
   readonly #context: ScriptContext;
   readonly #index: number;
-  readonly #rule: FaultStep;
+  readonly #rule: ScheduledFault;
   readonly #label: string;
   readonly #startUs: number;
   readonly #isExtended: boolean;
 
   /** Call this when the fault's `phase` begins. */
-  constructor(context: ScriptContext, rule: FaultStep, phase: number) {
+  constructor(context: ScriptContext, rule: ScheduledFault, phase: number) {
     const { scenario, nemesis, simulator } = context;
     this.lastPhase = rule.through ?? phase;
     this.#context = context;

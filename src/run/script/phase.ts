@@ -2,8 +2,8 @@
 import { defined } from '../../base/assert.ts';
 import type { MessageId } from '../../contract/index.ts';
 import { awaitsOwnMessages, type PhasePlan } from '../../scenario/index.ts';
+import { runCoroutine } from '../coroutine.ts';
 import { isStarting } from '../setup/startup.ts';
-import { runSteps } from '../steps.ts';
 import { type ScriptPlace, timetableOf } from '../workload/scripted.ts';
 import type { ScriptContext } from './context.ts';
 import type { ScriptFault } from './fault.ts';
@@ -79,7 +79,7 @@ export class Phase {
   #startRace(race: Race): void {
     const { simulator, watch } = this.#context;
     this.#raceState = { name: 'waiting', nextPollUs: Number.POSITIVE_INFINITY };
-    runSteps(simulator, race.run(), (isComplete) => {
+    runCoroutine(simulator, race.run(), (isComplete) => {
       this.#raceState = isComplete ? { name: 'ended' } : timedOut('the end of an operation of the race');
       watch.onEvent();
     });

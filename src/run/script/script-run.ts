@@ -62,8 +62,8 @@ export class ScriptRun {
     // Poll in the next microsecond, because the notification may come from inside an event handler.
     const wake = () => this.#pollBy(simulator.nowUs + 1);
     this.#onEnd = () => {
-      for (const step of this.#planned.phases.flatMap(({ faults }) => faults))
-        nemesis.stopRule(nemesis.rules.indexOf(step));
+      for (const action of this.#planned.phases.flatMap(({ faults }) => faults))
+        nemesis.stopRule(nemesis.rules.indexOf(action));
       onEnd();
     };
     watch.onEvent = wake;
@@ -83,7 +83,10 @@ export class ScriptRun {
       return;
     }
     const place = { test: this.#planned.name, phase: this.#phases.length + 1 };
-    this.#faults = [...this.#faults, ...plan.faults.map((step) => new ScriptFault(this.#context, step, place.phase))];
+    this.#faults = [
+      ...this.#faults,
+      ...plan.faults.map((action) => new ScriptFault(this.#context, action, place.phase)),
+    ];
     const phase = new Phase(this.#context, { place, ...plan }, this.#faults, this.#record);
     this.#phases.push(phase);
     this.phaseStarts.push({ place, startUs: simulator.nowUs });

@@ -10,9 +10,9 @@ import {
   roles,
   type Topology,
 } from '../../contract/index.ts';
+import { locatedActions } from '../../scenario/actions.ts';
 import { kindOf } from '../../scenario/faults/index.ts';
 import { type Case, faultsOf, type Scenario, targetsOf } from '../../scenario/index.ts';
-import { locatedSteps } from '../../scenario/steps.ts';
 import type { Target } from '../../scenario/types.ts';
 import { joinShortened, sortedEntries, sortedKeys } from '../../scenario/values/fields.ts';
 import { namesIn } from '../../scenario/values/targets.ts';
@@ -184,7 +184,7 @@ export function checkMembership(scenario: Scenario, { name, hasFixedMembers }: S
   if (!hasFixedMembers) return;
   const message = `${name} does not support joining or leaving rooms. Remove this entry, and list the members in topology.members`;
   if (scenario.workload.membership > 0) throw new SetupError(message, ['workload', 'membership']);
-  for (const [{ operation }, path] of locatedSteps(scenario, 'operations'))
+  for (const [{ operation }, path] of locatedActions(scenario, 'operations'))
     if (operation.kind === 'join' || operation.kind === 'leave') throw new SetupError(message, path);
 }
 
@@ -216,7 +216,7 @@ export function namedMachinesOf(scenario: Scenario): NeededMachines {
 export function checkNodeNames(scenario: Scenario, layout: Layout): void {
   if (layout.contractViolations.length > 0) return;
   const check = (name: string, ...path: (string | number)[]) => requireNode(layout, name, path);
-  for (const [{ node }, path] of locatedSteps(scenario, 'operations')) check(node, ...path);
+  for (const [{ node }, path] of locatedActions(scenario, 'operations')) check(node, ...path);
   for (const [index, { node }] of scenario.adversary.commands.entries()) check(node, 'adversary', 'commands', index);
   for (const [test, { phases }] of scenario.tests.entries()) {
     for (const [index, { until }] of phases.entries()) {
@@ -224,7 +224,7 @@ export function checkNodeNames(scenario: Scenario, layout: Layout): void {
       for (const name of names) check(name, 'tests', test, 'phases', index, 'until');
     }
   }
-  for (const [rule, path] of locatedSteps(scenario, 'faults')) {
+  for (const [rule, path] of locatedActions(scenario, 'faults')) {
     for (const [target, keyPath] of targetsOf(rule)) {
       if (target.kind === 'named') for (const name of target.names) check(name, ...path, ...keyPath);
       if (target.kind === 'leader') requireShard(scenario, layout, target.shard ?? 1, [...path, ...keyPath]);
@@ -236,7 +236,7 @@ export function checkNodeNames(scenario: Scenario, layout: Layout): void {
 export function checkReliableNodes(scenario: Scenario, { nodes }: Layout): void {
   const reliable = nodes.filter(neverFails);
   const isWholeTier = (tier: string) => nodes.every((node) => node.tier !== tier || neverFails(node));
-  for (const [rule, path] of locatedSteps(scenario, 'faults')) {
+  for (const [rule, path] of locatedActions(scenario, 'faults')) {
     if ('cut' in rule || !kindOf(rule).isFailure) continue;
     const { verb, target } = rule;
     const named = reliable.find(({ name, tier }) =>
@@ -267,7 +267,7 @@ export function checkCommands(scenario: Scenario, layout: Layout, { commands = {
     if (group !== undefined && !groupsWith(operation.name).includes(group))
       throw new SetupError(`${node} has no command "${operation.name}"`, ['adversary', 'commands', index, 'command']);
   }
-  for (const [{ node, operation }, path] of locatedSteps(scenario, 'operations')) {
+  for (const [{ node, operation }, path] of locatedActions(scenario, 'operations')) {
     const group = groupOfNode(node);
     if (operation.kind !== 'command' || group === undefined) continue;
     const fitting = groupsWith(operation.name);

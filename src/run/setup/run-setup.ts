@@ -5,10 +5,10 @@
 
 import { inputLimits } from '../../base/limits.ts';
 import type { NodeId, Topology } from '../../contract/index.ts';
+import { overridesOf } from '../../scenario/actions.ts';
 import { assertValidCase } from '../../scenario/case.ts';
 import { longestFaultUs } from '../../scenario/faults/action.ts';
 import { type FaultRule, formatDuration, type Scenario, withCase } from '../../scenario/index.ts';
-import { overridesOf } from '../../scenario/steps.ts';
 import type { SystemUnderTest } from '../../simulator/index.ts';
 import { Decisions, type IdTranslation, type TimedOperation } from '../../simulator/random/index.ts';
 import type { RunOptions } from '../options.ts';
@@ -47,7 +47,7 @@ export interface RunSetup {
   readonly broadcastOf: FurtherBroadcasts;
   readonly numbers: MessageNumbers;
   /** When the planned operations and faults are over. The adversary may go on after that. */
-  readonly stepsEndUs: number;
+  readonly actionsEndUs: number;
   /** The planned end of the fault-injection phase. Tests and armed triggers may extend the phase beyond this time. */
   readonly chaosEndUs: number;
 }
@@ -100,8 +100,8 @@ export function setUpRun(options: RunOptions, nowUs: () => number): RunSetup {
   // Allow at least 1 µs for each fault. If the fault-injection phase ended in the same microsecond, it would cancel an
   // instantaneous fault.
   const lastsUs = (rule: FaultRule) => Math.max(1, longestFaultUs(rule, layout.nodes));
-  const stepsEndUs = chaosEndOf(planned, scenario.faults, lastsUs);
-  const endUs = scenario.healAtUs ?? Math.max(stepsEndUs, scenario.adversary.forUs);
+  const actionsEndUs = chaosEndOf(planned, scenario.faults, lastsUs);
+  const endUs = scenario.healAtUs ?? Math.max(actionsEndUs, scenario.adversary.forUs);
   checkFaultCounts(scenario.faults, endUs);
   const operations = planned.filter(({ atUs }) => atUs <= endUs);
   return {
@@ -116,7 +116,7 @@ export function setUpRun(options: RunOptions, nowUs: () => number): RunSetup {
     operations,
     broadcastOf: furtherBroadcastsOf(workload),
     numbers,
-    stepsEndUs,
+    actionsEndUs,
     chaosEndUs: endUs,
   };
 }

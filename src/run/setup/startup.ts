@@ -6,7 +6,7 @@ import { defined } from '../../base/assert.ts';
 import { formatDuration } from '../../scenario/index.ts';
 import type { ClientSetup, Diagnosis, SimNode, Simulator } from '../../simulator/index.ts';
 import { namesOf } from '../activities.ts';
-import type { Steps } from '../steps.ts';
+import type { Coroutine } from '../coroutine.ts';
 import type { StuckSymptom } from '../stuck.ts';
 
 const pollIntervalUs = 10_000;
@@ -59,7 +59,7 @@ export function clientsLoggingIn({ participants }: Simulator): readonly SimNode[
  * Waits for graceful shutdowns to finish. The grace period of a simulated deploy is the only fault that can continue
  * after the fault-injection phase.
  */
-export function* awaitShutdowns(simulator: Simulator): Steps {
+export function* awaitShutdowns(simulator: Simulator): Coroutine {
   while (simulator.participants.some(({ isTerminating }) => isTerminating)) yield pollIntervalUs;
 }
 
@@ -100,7 +100,7 @@ export function* awaitStartup(
   simulator: Simulator,
   diagnosis: Diagnosis,
   limitUs: number,
-): Steps<StuckSymptom | undefined> {
+): Coroutine<StuckSymptom | undefined> {
   const startUs = simulator.nowUs;
   const haveStarted = watchStartup(simulator, limitUs);
   // Reset the crash-loop detection, so that earlier exits of a program do not count.

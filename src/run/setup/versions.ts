@@ -10,8 +10,8 @@ import {
   type Protocol,
   type Setting,
 } from '../../contract/index.ts';
+import { locatedActions } from '../../scenario/actions.ts';
 import type { Scenario } from '../../scenario/index.ts';
-import { locatedSteps } from '../../scenario/steps.ts';
 import { sortedEntries } from '../../scenario/values/fields.ts';
 import type { Issue } from '../../scenario/values/units.ts';
 import type { InstanceOptions, SimNodeSpec, SystemLayout, SystemUnderTest } from '../../simulator/index.ts';
@@ -151,7 +151,7 @@ export function findDifferenceOfVersions(first: Protocol, next: Protocol): Issue
 /** @throws SetupError if a fault upgrades a protocol that has no next version. The parser checks programs. */
 export function checkUpgrades(scenario: Scenario, { name, nextVersion }: SystemUnderTest): void {
   if (scenario.programs !== undefined || nextVersion !== undefined) return;
-  for (const [{ verb }, path] of locatedSteps(scenario, 'faults')) {
+  for (const [{ verb }, path] of locatedActions(scenario, 'faults')) {
     if (verb !== 'upgrade') continue;
     const remedy = 'Add `upgrade: ./next-version.ts` beside `protocol`; to restart the same version, use `crash`';
     throw new SetupError(`${name} has no next version. ${remedy}`, [...path, verb]);

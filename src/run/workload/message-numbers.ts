@@ -1,7 +1,7 @@
 /**
  * A message's id is its sender and a number: `c3-17`. All senders of a run share one sequence of numbers:
  *
- * 1. The numbers that the steps of the case have reserved.
+ * 1. The numbers that the actions of the case have reserved.
  * 2. The generated broadcasts, and then those that the adversary may send.
  * 3. The messages that only the run creates: the retries of a script, and probe messages.
  */
@@ -16,12 +16,12 @@ interface Reservations {
 }
 
 export class MessageNumbers {
-  readonly #lastOfSteps: number;
+  readonly #lastOfActions: number;
   readonly #lastGenerated: number;
   #last: number;
 
   constructor({ lastMessageNumber, workload, adversary }: Reservations) {
-    this.#lastOfSteps = lastMessageNumber;
+    this.#lastOfActions = lastMessageNumber;
     this.#lastGenerated = lastMessageNumber + workload.broadcasts + adversary.broadcasts;
     this.#last = this.#lastGenerated;
   }
@@ -33,7 +33,7 @@ export class MessageNumbers {
 
   /** `nth` counts from 1, and the broadcasts of the adversary continue the count. */
   ofGenerated(nth: number): number {
-    const number = this.#lastOfSteps + nth;
+    const number = this.#lastOfActions + nth;
     assert(nth >= 1 && number <= this.#lastGenerated, 'a generated message has one of the numbers reserved for it');
     return number;
   }

@@ -9,8 +9,8 @@ import { assert, defined } from '../../base/assert.ts';
 import { makeMessage, type NodeId, type RoomId, type RoomSpec } from '../../contract/index.ts';
 import {
   isRecordedOperation,
-  type OperationStep,
   type PlannedOperation,
+  type ScheduledOperation,
   type WorkloadPlan,
 } from '../../scenario/index.ts';
 import type { Decision, Decisions, TimedOperation } from '../../simulator/random/index.ts';
@@ -22,7 +22,7 @@ import { ScriptedOperations, timetableOf } from './scripted.ts';
 export interface WorkloadOptions {
   readonly plan: WorkloadPlan;
   /** The operations that the case lists outside its tests. */
-  readonly operations: readonly OperationStep[];
+  readonly operations: readonly ScheduledOperation[];
   readonly numbers: MessageNumbers;
   readonly rooms: readonly RoomSpec[];
   /** `clients[0]` is client 1. */
@@ -234,12 +234,12 @@ function scriptedOperations({ operations, numbers, plan, nodeId }: WorkloadOptio
     firstRead: plan.reads + 1,
     firstRequest: plan.membership + 1,
   });
-  const planned = timetableOf(operations.filter((step): step is PlannedOperation => !isRecordedOperation(step)));
-  const steps = [
+  const planned = timetableOf(operations.filter((action): action is PlannedOperation => !isRecordedOperation(action)));
+  const actions = [
     ...operations.filter(isRecordedOperation),
-    ...planned.map((step) => ({ ...step, operation: defined(scripted.create(step), 'the message of a change') })),
+    ...planned.map((action) => ({ ...action, operation: defined(scripted.create(action), 'the message of a change') })),
   ];
-  return steps
+  return actions
     .map(({ atUs, node, operation }) => ({ atUs, node: defined(nodeId(node), `the node ${node}`), operation }))
     .sort((one, other) => one.atUs - other.atUs);
 }

@@ -1,9 +1,9 @@
 /**
- * Gives ids and bodies to the planned operations of a case. A message has the number that its step stores: `c3-17`.
+ * Gives ids and bodies to the planned operations of a case. A message has the number that its action stores: `c3-17`.
  * Requests have their own sequence of numbers: `c3-join-1`, `c1-edit-2`.
  */
 import { type MessageId, makeMessage, type Operation, type RoomId } from '../../contract/index.ts';
-import type { OperationStep } from '../../scenario/steps.ts';
+import type { ScheduledOperation } from '../../scenario/actions.ts';
 import type { Alphabet, PlannedOperation } from '../../scenario/types.ts';
 import type { PlannedBroadcasts } from '../../scenario/workload.ts';
 import { hashText } from '../../simulator/random/index.ts';
@@ -93,8 +93,8 @@ export class ScriptedOperations {
   }
 }
 
-/** Whether the step takes a number from the sequence of requests. */
-export function isRequest({ operation }: OperationStep): boolean {
+/** Whether the action takes a number from the sequence of requests. */
+export function isRequest({ operation }: ScheduledOperation): boolean {
   return ['join', 'leave', 'kick', 'edit', 'delete'].includes(operation.kind);
 }
 

@@ -29,14 +29,14 @@ export function runText(run: Failure | SavedRun): string {
 }
 
 /** Each item of these lists takes one line. */
-const listsOfSteps = ['pins', 'operations', 'faults'];
+const listsOfActions = ['pins', 'operations', 'faults'];
 
 function jsonText(value: unknown, indent: string, hasItemPerLine = false): string {
   if (typeof value !== 'object' || value === null || Object.keys(value).length === 0) return JSON.stringify(value);
   const isList = Array.isArray(value);
   const members = Object.entries(value).map(([key, inner]) => {
     if (isList && hasItemPerLine) return JSON.stringify(inner);
-    const text = jsonText(inner, `${indent}  `, listsOfSteps.includes(key));
+    const text = jsonText(inner, `${indent}  `, listsOfActions.includes(key));
     return isList ? text : `${JSON.stringify(key)}: ${text}`;
   });
   const inside = `\n${indent}  ${members.join(`,\n${indent}  `)}\n${indent}`;

@@ -53,7 +53,7 @@ export function readRunFile(text: string, file: string): Failure | SavedRun | Sc
 /** A misspelled key is both unknown and missing. Reports the unknown key, and suggests the missing one. */
 function schemaError(issues: readonly z.core.$ZodIssue[], text: string, file: string): ScenarioError {
   const issue = issues.find(({ code }) => code === 'unrecognized_keys') ?? issues[0];
-  const path = (issue?.path ?? []).map((step) => (typeof step === 'symbol' ? String(step) : step));
+  const path = (issue?.path ?? []).map((segment) => (typeof segment === 'symbol' ? String(segment) : segment));
   const remedy = 'use the file as tutti wrote it';
   if (issue?.code !== 'unrecognized_keys') {
     return errorAt(locationOfValue(text, file, path), `${path.join('.') || 'the file'}: ${issue?.message}`, remedy);

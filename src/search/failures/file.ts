@@ -196,8 +196,8 @@ function requireStatedArguments(runFile: RunFile, { scenario, file }: PreparedSc
   throw errorIn(runFile, ['case'], message, 'write the same `arguments` in both files, or explore again');
 }
 
-function commandsWithArguments(steps: Pick<Case, 'operations' | 'tests' | 'adversary'>) {
-  return [...operationsOf(steps), ...steps.adversary.commands].flatMap(({ operation }) =>
+function commandsWithArguments(actions: Pick<Case, 'operations' | 'tests' | 'adversary'>) {
+  return [...operationsOf(actions), ...actions.adversary.commands].flatMap(({ operation }) =>
     operation.kind === 'command' && Object.keys(operation.arguments).length > 0
       ? [{ name: operation.name, arguments: { ...operation.arguments } }]
       : [],

@@ -10,11 +10,11 @@ import { isDeepStrictEqual } from 'node:util';
 import type { RunDetails } from '../../run/index.ts';
 import {
   type Case,
-  type FaultStep,
   faultsOf,
   isRecordedFault,
-  nameOfStep,
+  nameOfFault,
   type ParsedScenario,
+  type ScheduledFault,
 } from '../../scenario/index.ts';
 import { ruleName } from '../../simulator/random/index.ts';
 import { chaosOf } from '../load/generated.ts';
@@ -92,8 +92,8 @@ function inLargerWorld(given: Case, system: PreparedScenario): readonly HarderCa
  * because a system that syncs every nth message may happen to protect one of the two.
  */
 export function* withMovedFault(found: RunRecord, fault: PlacedFault, trace: Trace): Iterable<HarderCase> {
-  const name = nameOfStep(fault.step);
-  if (fault.step.verb === 'hold') {
+  const name = nameOfFault(fault.action);
+  if (fault.action.verb === 'hold') {
     for (const moved of holdAtEachStep(found.case, fault)) yield { change: `${name} at another step`, case: moved };
     return;
   }
@@ -106,7 +106,7 @@ export function* withMovedFault(found: RunRecord, fault: PlacedFault, trace: Tra
   if (aim === undefined) return;
   for (const moved of atEachStep(rest, fault, aim))
     yield { change: `${name} during the delivery of ${aim.id}`, case: moved };
-  if (!crashVerbs.includes(fault.step.verb)) return;
+  if (!crashVerbs.includes(fault.action.verb)) return;
   for (const message of messages)
     for (const moved of afterAnswer(rest, fault, message))
       yield { change: `${name} right after ${message.id}`, case: moved };
@@ -124,8 +124,8 @@ function* afterBurst(found: RunRecord, fault: PlacedFault, trace: Trace): Iterab
   const { place, sentUs } = before.traced(aim);
   const senders = before.sendersBeside(aim).slice(0, maxBurstSenders);
   const count = Math.ceil(burstCount / senders.length);
-  const steps = senders.map((sender) => loadOf(sender, sentUs, { count, everyUs: 0 }));
-  const burst = withBurst(rest, place, steps);
+  const actions = senders.map((sender) => loadOf(sender, sentUs, { count, everyUs: 0 }));
+  const burst = withBurst(rest, place, actions);
   const answered = new TracedMessages(trace(burst)).acknowledgedBetween(
     rest.lastMessageNumber,
     burst.lastMessageNumber,
@@ -134,18 +134,20 @@ function* afterBurst(found: RunRecord, fault: PlacedFault, trace: Trace): Iterab
   const middle = answered.slice(Math.floor(answered.length / 2)).slice(0, 1);
   for (const message of new Set([...middle, ...answered.slice(-2)]))
     for (const moved of afterAnswer(burst, fault, message))
-      yield { change: `${nameOfStep(fault.step)} after messages back to back`, case: moved };
+      yield { change: `${nameOfFault(fault.action)} after messages back to back`, case: moved };
 }
 
 /** If the case has only rules that repeat at random times, each injects one fault after a burst instead. */
 function faultsAfterBurstOf(found: RunRecord, shrunk: Case): readonly PlacedFault[] {
   const deciding = decidingFaultsOf(found, shrunk);
   if (deciding.length > 0 || found.finding.faults.length === 0)
-    return deciding.filter(({ step }) => step.verb !== 'hold');
+    return deciding.filter(({ action }) => action.verb !== 'hold');
   const repeating = placedFaultsOf(found.case).filter(
-    ({ step }) => step.timing.kind === 'every' && step.verb !== 'hold',
+    ({ action }) => action.timing.kind === 'every' && action.verb !== 'hold',
   );
-  const needed = repeating.filter(({ step }) => faultsOf(shrunk).some(({ id }) => ruleName(id) === ruleName(step.id)));
+  const needed = repeating.filter(({ action }) =>
+    faultsOf(shrunk).some(({ id }) => ruleName(id) === ruleName(action.id)),
+  );
   return needed.slice(-maxMovedFaults);
 }
 
@@ -167,8 +169,8 @@ function withLargerMessages(given: Case, { scenario, statedKeys }: Bounds): read
   const larger = statedKeys.has('workload.size')
     ? scaleSizes(given, maxFactor, scenario.workload.sizeBytes.max)
     : scaleSizes({ ...given, workload: { ...given.workload, maxGuaranteedBytes } }, maxFactor, maxUnstatedBytes);
-  const stepsOf = ({ workload, operations, tests }: Case) => [workload.sizeBytes, operations, tests];
-  return isDeepStrictEqual(stepsOf(larger), stepsOf(given)) ? [] : [{ change: 'larger messages', case: larger }];
+  const trafficOf = ({ workload, operations, tests }: Case) => [workload.sizeBytes, operations, tests];
+  return isDeepStrictEqual(trafficOf(larger), trafficOf(given)) ? [] : [{ change: 'larger messages', case: larger }];
 }
 
 /**
@@ -177,14 +179,15 @@ function withLargerMessages(given: Case, { scenario, statedKeys }: Bounds): read
  */
 export function decidingFaultsOf({ case: given, finding, injectedRules = [] }: RunRecord, shrunk: Case): PlacedFault[] {
   const injected = placedFaultsOf(given)
-    .filter(({ step }) => finding.faults.length > 0 || step.verb === 'hold')
-    .filter(({ step }) => isRecordedFault(step) || injectedRules.includes(ruleName(step.id)))
+    .filter(({ action }) => finding.faults.length > 0 || action.verb === 'hold')
+    .filter(({ action }) => isRecordedFault(action) || injectedRules.includes(ruleName(action.id)))
     .filter(({ place }) => (place?.test ?? null) === finding.test)
     .sort(
-      (one, other) => (one.place?.phase ?? 0) - (other.place?.phase ?? 0) || startOf(one.step) - startOf(other.step),
+      (one, other) =>
+        (one.place?.phase ?? 0) - (other.place?.phase ?? 0) || startOf(one.action) - startOf(other.action),
     );
-  const namesOf = (step: FaultStep) => [nameOfStep(step), ruleName(step.id)];
+  const namesOf = (action: ScheduledFault) => [nameOfFault(action), ruleName(action.id)];
   const neededNames = new Set(faultsOf(shrunk).flatMap(namesOf));
-  const needed = injected.filter(({ step }) => neededNames.has(nameOfStep(step)));
+  const needed = injected.filter(({ action }) => neededNames.has(nameOfFault(action)));
   return (needed.length > 0 ? needed : injected).slice(-maxMovedFaults);
 }

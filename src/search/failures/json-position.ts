@@ -9,8 +9,8 @@ export type JsonPath = readonly (string | number)[];
 /** The position of the value at a path, or of the nearest enclosing value that exists. The text must be valid JSON. */
 export function locationOfValue(text: string, file: string, path: JsonPath): SourceLocation {
   let node = treeOf(text);
-  for (const step of path) {
-    const child = childOf(node, step);
+  for (const segment of path) {
+    const child = childOf(node, segment);
     if (child === undefined) break;
     node = child;
   }
@@ -29,9 +29,9 @@ function treeOf(text: string): JsonNode | undefined {
 }
 
 /** If a key is repeated, the last one counts, as in `JSON.parse`. The library's own lookup takes the first. */
-function childOf(node: JsonNode | undefined, step: string | number): JsonNode | undefined {
-  if (node?.type === 'array') return typeof step === 'number' ? node.children?.[step] : undefined;
+function childOf(node: JsonNode | undefined, segment: string | number): JsonNode | undefined {
+  if (node?.type === 'array') return typeof segment === 'number' ? node.children?.[segment] : undefined;
   const properties = node?.children?.map(({ children = [] }) => children);
-  const [, value] = properties?.findLast(([key]) => key?.value === step) ?? [];
+  const [, value] = properties?.findLast(([key]) => key?.value === segment) ?? [];
   return value;
 }

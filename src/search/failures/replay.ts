@@ -71,8 +71,8 @@ export function failingReports({ report, otherReports }: Replay): readonly Failu
 }
 
 /**
- * A replay ends where the recorded run was cut off. After a change, the finding may only come later. So if a first attempt
- * lacks the finding up to that event, the replay runs to its own end.
+ * A replay ends where the recorded run was cut off. After a change, the finding may only come later. So if a first
+ * attempt lacks the finding up to that event, the replay runs to its own end.
  */
 export function replayOptionsOf(
   failure: Failure,

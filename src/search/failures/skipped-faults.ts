@@ -5,7 +5,7 @@
 
 import type { RunOptions } from '../../run/index.ts';
 import { kindOf } from '../../scenario/faults/index.ts';
-import { type Case, nameOfStep } from '../../scenario/index.ts';
+import { type Case, nameOfFault } from '../../scenario/index.ts';
 import { type ExplainableRun, explainableRun } from '../load/explainable-run.ts';
 import type { PreparedScenario } from '../load/prepare.ts';
 import { type PlacedFault, placedFaultsOf, withOptionalFault } from '../plan/transforms/at-each-step.ts';
@@ -19,8 +19,8 @@ import { type PlacedFault, placedFaultsOf, withOptionalFault } from '../plan/tra
 export function runSkipping(options: RunOptions<PreparedScenario>): ExplainableRun {
   const { case: given } = options;
   const ran = explainableRun(options);
-  const { stepsWithoutConnection } = ran.details;
-  const skipped = awaitedFaultsOf(given).filter(({ step }) => stepsWithoutConnection.includes(nameOfStep(step)));
+  const { faultsWithoutConnection } = ran.details;
+  const skipped = awaitedFaultsOf(given).filter(({ action }) => faultsWithoutConnection.includes(nameOfFault(action)));
   return skipped.length === 0 ? ran : runSkipping({ ...options, case: skipped.reduce(withOptionalFault, given) });
 }
 
@@ -30,8 +30,8 @@ export function awaitsConnection(given: Case): boolean {
 }
 
 function awaitedFaultsOf(given: Case): readonly PlacedFault[] {
-  const isRequired = ({ step, place }: PlacedFault) => place !== undefined && step.atLeast?.count !== 0;
-  return placedFaultsOf(given).filter((fault) => isRequired(fault) && kindOf(fault.step).needsConnection);
+  const isRequired = ({ action, place }: PlacedFault) => place !== undefined && action.atLeast?.count !== 0;
+  return placedFaultsOf(given).filter((fault) => isRequired(fault) && kindOf(fault.action).needsConnection);
 }
 
 export function skipWarningOf(fault: string): string {

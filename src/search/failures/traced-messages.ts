@@ -26,7 +26,7 @@ export class TracedMessages {
   near(fault: PlacedFault, { finding }: RunRecord): MessagePath | undefined {
     const { phaseStarts } = this.#details.times;
     const { startUs } = phaseStarts.find(({ place }) => isSamePlace(place, fault.place)) ?? this.#workload;
-    const atUs = startUs + startOf(fault.step);
+    const atUs = startUs + startOf(fault.action);
     const distanceOf = ({ sentIndex }: MessagePath) => Math.abs(this.#graph.timeOf(sentIndex) - atUs);
     const own = this.#paths.find(({ message }) => message.id === finding.messageId);
     return own ?? this.#paths.toSorted((one, other) => distanceOf(one) - distanceOf(other))[0];

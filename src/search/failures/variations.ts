@@ -24,7 +24,7 @@ import {
   type RunResult,
   withRecordedExit,
 } from '../../run/index.ts';
-import { type Case, faultsOf, nameOfStep, operationsOf } from '../../scenario/index.ts';
+import { type Case, faultsOf, nameOfFault, operationsOf } from '../../scenario/index.ts';
 import { ruleName } from '../../simulator/random/index.ts';
 import type { ExplainableRun } from '../load/explainable-run.ts';
 import type { PreparedScenario } from '../load/prepare.ts';
@@ -48,8 +48,8 @@ export function asRecordedRun(
   const { case: given, finding, injectedRules = [], otherKeys = [] } = varied;
   const { result, details } = withRecordedExit(run, failure.finding);
   const injected = details.faultRules.filter(({ count }) => count > 0).map(({ label }) => label);
-  const skipped = faultsOf(details.scenario).filter((step) =>
-    details.stepsWithoutConnection.includes(nameOfStep(step)),
+  const skipped = faultsOf(details.scenario).filter((action) =>
+    details.faultsWithoutConnection.includes(nameOfFault(action)),
   );
   const skippedFaults = skipped.map(({ id }) => ruleName(id));
   const ofShrunk = hasMessages(given) ? 'shrunk' : 'shrunk to probes';
@@ -91,7 +91,7 @@ export function variationSeed({ seed = 'defaults' }: Case, nth: number): string 
   return `${seed.replace(seedSuffix, '')}-v${nth}`;
 }
 
-/** The same steps, with the nth variation seed for all other decisions. */
+/** The same actions, with the nth variation seed for all other decisions. */
 export function variationOf(given: Case, nth: number): Case {
   return { ...given, seed: variationSeed(given, nth), pins: [] };
 }

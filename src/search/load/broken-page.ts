@@ -1,7 +1,7 @@
 /**
- * Distinguishes a mistake in the user's `definePage` from a bug in the system under test. A browser step takes seconds
- * to time out, and a fault may be injected in that time. So the run is repeated without faults, to see whether the step
- * still fails.
+ * Distinguishes a mistake in the user's `definePage` from a bug in the system under test. A browser callback takes
+ * seconds to time out, and a fault may be injected in that time. So the run is repeated without faults, to see whether
+ * the callback still fails.
  */
 import { type RunDetails, type RunOptions, runCase, SetupError } from '../../run/index.ts';
 import { screensAt } from '../../run/screens.ts';
@@ -12,21 +12,21 @@ import type { SystemUnderTest } from '../../simulator/index.ts';
 
 /**
  * Checks that the user's `definePage` code works at all.
- * @throws SetupError if one of its steps, such as `open`, has never succeeded, and also fails in a run without the
+ * @throws SetupError if one of its callbacks, such as `open`, has never succeeded, and also fails in a run without the
  * scenario's faults.
  */
-export function rejectBrokenSteps(options: RunOptions, { pages, scenario, hasBrokenClient }: RunDetails): void {
+export function rejectBrokenCallbacks(options: RunOptions, { pages, scenario, hasBrokenClient }: RunDetails): void {
   if (pages.length === 0 || scenario.faults.length === 0 || !hasBrokenClient) return;
   runCase({ ...options, rejectsMisuse: true, case: { ...options.case, faults: [], seed: scenario.seed, pins: [] } });
 }
 
-/** For each system, the browser programs whose `open` step is known to work after a reload. */
+/** For each system, the browser programs whose `open` callback is known to work after a reload. */
 const provenPrograms = new WeakMap<SystemUnderTest, ReadonlySet<string>>();
 
 /**
- * If a browser client's `open` step has failed, checks whether that step simply cannot handle a user who is already
- * logged in. A run without faults would not show this, because there the user is always logged out. So this function
- * makes a run whose only fault is one page reload.
+ * If a browser client's `open` callback has failed, checks whether that callback simply cannot handle a user who is
+ * already logged in. A run without faults would not show this, because there the user is always logged out. So this
+ * function makes a run whose only fault is one page reload.
  * @throws SetupError if `open` fails in that run too.
  */
 export function rejectBrokenOpen({ system, case: given }: RunOptions, { pages }: RunDetails): void {

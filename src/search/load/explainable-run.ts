@@ -16,7 +16,7 @@ import {
 } from '../../run/index.ts';
 import type { Case } from '../../scenario/index.ts';
 import type { Profile } from '../plan/index.ts';
-import { rejectBrokenOpen, rejectBrokenSteps } from './broken-page.ts';
+import { rejectBrokenCallbacks, rejectBrokenOpen } from './broken-page.ts';
 import { unlessAborted } from './deadline.ts';
 import { completeProfile } from './generated.ts';
 import type { PreparedScenario } from './prepare.ts';
@@ -41,9 +41,9 @@ export function explainableRun(ofRun: RunOptions<PreparedScenario>): Explainable
   const finished = runCase({ mayBeCutOff: true, rejectsMisuse: true, checkpoints: { every: 1 }, ...ofRun });
   const { result, details } = finished;
   const { cutOffEvent } = details;
-  // Check for mistakes in the user's browser steps. Generated cases skip this, because the test plan begins with a
+  // Check for mistakes in the user's browser callbacks. Generated cases skip this, because the test plan begins with a
   // test without faults, which would show them.
-  if (!given.isDrawn) unlessAborted(() => rejectBrokenSteps(options, details));
+  if (!given.isDrawn) unlessAborted(() => rejectBrokenCallbacks(options, details));
   if (result.verdict !== 'passed') rejectBrokenOpen(options, details);
   const wallMs = performance.now() - startedMs;
   return {

@@ -19,7 +19,7 @@ import { pageCostsUs } from './pages.ts';
 import { type Parameters, usualParameters } from './parameters.ts';
 import { type Profile, smallBytes } from './profile.ts';
 import { crashVerbs, isAboutMessage, Script, type ScriptOperation } from './script.ts';
-import { type NamedScript, withTest } from './script-steps.ts';
+import { type NamedScript, withTest } from './script-phases.ts';
 import { smallCaseOf } from './small-topology.ts';
 
 /** This many bytes of a message cost as much CPU time as one simulator event. */

@@ -8,7 +8,7 @@ import { getOrCreate } from '../../base/maps.ts';
 import { groupOf } from '../../contract/groups.ts';
 import { buildNodeLayout, SetupError, scenarioOfRun, shortRunName, topologyOf } from '../../run/index.ts';
 import { randomFaultRates } from '../../scenario/fault-catalogue.ts';
-import { type Case, faultsOf, nameOfStep, type Scenario, withOnlyFaults } from '../../scenario/index.ts';
+import { type Case, faultsOf, nameOfFault, type Scenario, withOnlyFaults } from '../../scenario/index.ts';
 import { RandomStream } from '../../simulator/random/index.ts';
 import { CaseBuilder, classesOf } from './case-builder.ts';
 import { withDrawn } from './drawn.ts';
@@ -142,7 +142,7 @@ export class Chaos {
     try {
       const world = largeWorld(this.#input, seed, { size: seed.rung.size, count });
       const { topology, tests, lastMessageNumber, deadlines, heal, limits } = world;
-      const names = new Set(faultsOf(given).map(nameOfStep));
+      const names = new Set(faultsOf(given).map(nameOfFault));
       const resized = { ...given, topology, tests, lastMessageNumber, deadlines, heal, limits };
       return withOnlyFaults(resized, (name) => names.has(name));
     } catch (error) {

@@ -10,7 +10,7 @@ import type { Test } from './generators/combine.ts';
 import { browserStartsOf } from './pages.ts';
 import type { Profile } from './profile.ts';
 import type { Script } from './script.ts';
-import { injectedClassesOf } from './script-steps.ts';
+import { injectedClassesOf } from './script-phases.ts';
 
 export type Group = readonly Test[];
 

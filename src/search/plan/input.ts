@@ -8,7 +8,7 @@ import {
   topologyOf,
 } from '../../run/index.ts';
 import { checkClients, checkNodeNames, nodesByRegionOf } from '../../run/setup/layout.ts';
-import type { Case, OperationStep, ParsedScenario, Scenario } from '../../scenario/index.ts';
+import type { Case, ParsedScenario, Scenario, ScheduledOperation } from '../../scenario/index.ts';
 
 /** Has no mutant, so that a mutant gets the same cases as the correct protocol. */
 export type ChaosInput = Omit<System, 'mutant'> & Pick<ParsedScenario, 'statedKeys'> & Pick<RunOptions, 'onProgress'>;
@@ -45,7 +45,7 @@ function hasNamedClients({ statedTopology }: Scenario, { workload: { senders } }
 
 /** A command may create the room that is one of its arguments. */
 function hasNamedRooms({ operations, topology }: Scenario): boolean {
-  const argumentsOf = ({ operation }: OperationStep) =>
+  const argumentsOf = ({ operation }: ScheduledOperation) =>
     operation.kind === 'command' ? Object.values(operation.arguments) : [];
   const rooms = [...topology.rooms.map(({ name }) => name), ...operations.flatMap(argumentsOf)];
   return operations.every(({ operation }) => !('room' in operation) || rooms.includes(operation.room));

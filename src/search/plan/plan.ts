@@ -20,7 +20,7 @@ import { largeMessages, similarRooms, singleMessages, traffic } from './generato
 import { type Group, groupingOf, groupsOf, runCostOf } from './groups.ts';
 import { omissionsOf } from './omissions.ts';
 import { maxRandomRunCost } from './random-run.ts';
-import { injectedClassesOf } from './script-steps.ts';
+import { injectedClassesOf } from './script-phases.ts';
 
 export const stages = ['smoke', 'steps', 'pairs'] as const;
 

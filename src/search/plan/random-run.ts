@@ -18,7 +18,7 @@ import { browserStartsOf } from './pages.ts';
 import { drawParameters } from './parameters.ts';
 import { metro } from './protocols/environment.ts';
 import type { Script, ScriptTime } from './script.ts';
-import type { NamedScript } from './script-steps.ts';
+import type { NamedScript } from './script-phases.ts';
 
 /** The CPU budget for the tests of one random run. It is a small share of a search's budget. */
 const maxCostUs = 3_000_000;

@@ -15,7 +15,7 @@ import { DigestTag } from '../digest/value-hash.ts';
 import { type EventKind, eventKinds } from '../events.ts';
 import { hashText } from '../random/index.ts';
 import type { EventQueue } from './event-queue.ts';
-import type { Happening, PacketStep, Tracer } from './trace.ts';
+import type { Happening, PacketEventKind, Tracer } from './trace.ts';
 
 const eventsPerBacklogEntry = 10;
 
@@ -33,7 +33,7 @@ export interface RunObserver extends Observations, EnvironmentEvents {
   commandEnded(node: NodeId): void;
   /** The fault `handler-error` has hit this message at this client. */
   handlerFailed(node: NodeId, message: MessageId): void;
-  /** The client library reports a failed step, which ends its connection. */
+  /** The client library reports a failed callback, which ends its connection. */
   clientFailed(node: NodeId): void;
   /** A step of a program is delayed. Holds may overlap. */
   holdStarted(): void;
@@ -113,7 +113,7 @@ export class EventLog {
   }
 
   /** Like `trace`, for the hot path. */
-  tracePacket(what: PacketStep, node: NodeId, other: NodeId, detail: AnyPacket, cause = this.event): void {
+  tracePacket(what: PacketEventKind, node: NodeId, other: NodeId, detail: AnyPacket, cause = this.event): void {
     this.tracer?.record({ event: this.event, cause, atUs: this.#queue.nowUs, node, other, what, detail });
   }
 

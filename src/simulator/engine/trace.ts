@@ -50,7 +50,7 @@ export interface SourceFinder {
 }
 
 export type Happening =
-  | Unnamed<PacketStep, AnyPacket>
+  | Unnamed<PacketEventKind, AnyPacket>
   | Named<'lost', LossReason | 'down' | 'sender-down' | 'undecodable', AnyPacket>
   | (Named<'lost', 'unsent', AnyPacket> & OfEarlierCall)
   | (Unnamed<'departure'> & OfEarlierCall)
@@ -124,7 +124,7 @@ export interface Interruption {
   readonly before: EffectKind;
 }
 
-export type PacketStep = 'send' | 'receive' | 'corrupt' | 'duplicate' | 'straggler';
+export type PacketEventKind = 'send' | 'receive' | 'corrupt' | 'duplicate' | 'straggler';
 
 export type LossReason = 'drop' | 'cut' | 'grey-drop' | 'tail-drop';
 
@@ -240,7 +240,7 @@ export interface Tracer {
   record(entry: TraceEntry): void;
 }
 
-export type PacketEntry = EntryOf<PacketStep | 'lost'>;
+export type PacketEntry = EntryOf<PacketEventKind | 'lost'>;
 
 const packetKinds: ReadonlySet<Happening['what']> = new Set([
   'send',

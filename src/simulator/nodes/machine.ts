@@ -81,7 +81,7 @@ export interface MachineHost<Packet extends AnyPacket = AnyPacket> extends Host<
   countHeldMessage(): void;
   /** The user's handler has failed for this message, as `failHandler` has asked. */
   onHandlerError(user: NodeId, message: MessageId): void;
-  /** A step of the user's client library has failed, which ends its connection. */
+  /** A callback of the user's client library has failed, which ends its connection. */
   onClientFailure(user: NodeId): void;
   /** The page has performed a requested action. */
   countTabAction(action: TabAction): void;

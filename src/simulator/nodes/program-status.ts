@@ -26,10 +26,10 @@ export interface ProgramStatus {
   readonly isReceiver: boolean;
   /** It has called `definePage`. */
   readonly isPage: boolean;
-  /** How often a step of its client library has failed, and the latest failure: `connect failed: …`. */
+  /** How often a callback of its client library has failed, and the latest failure: `connect failed: …`. */
   readonly failureCount: number;
   readonly lastFailure: string | undefined;
-  /** By step: the failure with which it had failed too often and too long for a server that is only starting. */
+  /** By callback: the failure with which it had failed too often and too long for a server that is only starting. */
   readonly persistentFailures: ReadonlyMap<string, { readonly event: number; readonly error: string }>;
   /** The last lines that it has printed. */
   readonly output: readonly string[];

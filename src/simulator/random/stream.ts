@@ -49,9 +49,9 @@ export class RandomStream {
 
   /** A positive integer with two significant digits, as likely between 1 and 10 as between 10 and 100. */
   logUniform(min: number, max: number): number {
-    const step = this.integer(stepOf(min), stepOf(Math.max(min, max)));
+    const level = this.integer(levelOf(min), levelOf(Math.max(min, max)));
     return roundToTwoDigits(
-      2 ** Math.floor(step / stepsPerDoubling) * (1 + (step % stepsPerDoubling) / stepsPerDoubling),
+      2 ** Math.floor(level / levelsPerDoubling) * (1 + (level % levelsPerDoubling) / levelsPerDoubling),
     );
   }
 
@@ -63,13 +63,13 @@ export class RandomStream {
   }
 }
 
-const stepsPerDoubling = 64;
+const levelsPerDoubling = 64;
 
-/** Approximates log2(value) × `stepsPerDoubling`, by interpolating linearly between powers of two. */
-function stepOf(value: number): number {
+/** Approximates log2(value) × `levelsPerDoubling`, by interpolating linearly between powers of two. */
+function levelOf(value: number): number {
   const whole = Math.max(1, Math.floor(value));
   const exponent = whole.toString(2).length - 1;
-  return Math.floor((exponent + whole / 2 ** exponent - 1) * stepsPerDoubling);
+  return Math.floor((exponent + whole / 2 ** exponent - 1) * levelsPerDoubling);
 }
 
 export function roundToTwoDigits(value: number): number {

@@ -9,7 +9,7 @@ import { runScenarios } from '../../../src/cli/commands/run.ts';
 import { toolVersion } from '../../../src/cli/terminal.ts';
 import { nameOfEntry } from '../../../src/judge/index.ts';
 import { maxColumns } from '../../../src/report/width.ts';
-import type { TimelineStep } from '../../../src/run/index.ts';
+import type { TimelineRow } from '../../../src/run/index.ts';
 import { InputError } from '../../../src/scenario/errors.ts';
 import { formatError } from '../../../src/scenario/index.ts';
 import type { Failure } from '../../../src/search/failures/failure.ts';
@@ -189,7 +189,7 @@ describe('tutti replay', () => {
   it('cuts no line of a listing', async () => {
     const { timeline } = await recordOf(failure, { follow: 'chat1' });
     const { printed } = await replayed(failure, { follow: 'chat1' });
-    expect(timeline.some((step: TimelineStep) => step.text.length > maxColumns)).toBe(true);
+    expect(timeline.some((step: TimelineRow) => step.text.length > maxColumns)).toBe(true);
     for (const step of timeline) expect(printed).toContain(step.text);
   });
 

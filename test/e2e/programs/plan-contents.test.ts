@@ -1,6 +1,7 @@
 import { describe, expect, expectTypeOf, it } from 'vitest';
 import { prepareScenario } from '../../../src/api/inputs.ts';
 import { scenarioOfRun } from '../../../src/run/index.ts';
+import { printTest, testSchema } from '../../../src/scenario/action-data.ts';
 import { caseSchema, printCase } from '../../../src/scenario/case-data.ts';
 import { classOfFault } from '../../../src/scenario/fault-catalogue.ts';
 import {
@@ -12,7 +13,6 @@ import {
   type TestPlan,
   targetsOf,
 } from '../../../src/scenario/index.ts';
-import { printTest, testSchema } from '../../../src/scenario/step-data.ts';
 import { namesIn } from '../../../src/scenario/values/targets.ts';
 import { chaosOf } from '../../../src/search/load/generated.ts';
 import { conditions } from '../../../src/search/plan/generators/conditions.ts';

@@ -6,8 +6,8 @@
 
 /** Indexes of 32-bit words in the clock's shared memory. The two stack pointers lie between the counts. */
 const word = { reads: 4, loopReads: 10, loopTrap: 11 } as const;
-/** Each read adds `step` to a number of 16 bits, and traps at its overflow. */
-const counter = { step: 16, limit: 2 ** 16 };
+/** Each read adds `increment` to a number of 16 bits, and traps at its overflow. */
+const counter = { increment: 16, limit: 2 ** 16 };
 /** A loop traps once in this many reads. The shared code has the same number. */
 const loopTrapPeriod = 32;
 
@@ -21,14 +21,14 @@ export class VdsoReads {
 
   /** From now, the nth read traps, for `nth` below 4096. So does each loop at `loopRead` of each period, if given. */
   arm(nth: number, loopRead = loopTrapPeriod): void {
-    this.#start = counter.limit - nth * counter.step;
+    this.#start = counter.limit - nth * counter.increment;
     this.#words[word.reads] = this.#start;
     this.#words[word.loopTrap] = loopRead;
   }
 
   /** Since `arm`. */
   get count(): number {
-    return ((this.#words[word.reads] || counter.limit) - this.#start) / counter.step;
+    return ((this.#words[word.reads] || counter.limit) - this.#start) / counter.increment;
   }
 
   endLoop(): void {

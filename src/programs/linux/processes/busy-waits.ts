@@ -132,7 +132,7 @@ export class BusyWaits {
       this.#known = { cycle: found, misses: 0 };
       // At the same point each time, the thread could starve another one that needs its lock.
       const index = defined(found.parkingPoints[this.#cycles++ % found.parkingPoints.length], 'a parking point');
-      for (let steps = 0; steps < index; steps++) tracee.step();
+      for (let steps = 0; steps < index; steps++) tracee.singleStep();
       this.#parked = { cycle: found, index, count: 0 };
       return this.#sleep(1);
     }
@@ -149,8 +149,8 @@ export class BusyWaits {
     let { index } = this.#parked;
     this.#parked = undefined;
     do {
-      const stop = tracee.step();
-      if (stop !== stops.step) return stop;
+      const stop = tracee.singleStep();
+      if (stop !== stops.singleStep) return stop;
       index = (index + 1) % cycle.states.length;
       const expected = defined(cycle.states[index], 'a state of the cycle');
       if (!expected.startsWith(processor.stateOf(tracee.registers))) return undefined;

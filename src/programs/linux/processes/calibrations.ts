@@ -18,7 +18,7 @@ const periods = [2, 3];
  */
 const minSamples = 7;
 /** After each probe in vain, the next starts later. In Go, all reads of a thread look like one loop. */
-const firstReads = { step: 4, max: 24 };
+const firstReads = { increment: 4, max: 24 };
 const stackBytes = 2048;
 
 const minFactor = 1.4;
@@ -40,7 +40,7 @@ export class Calibrations {
   readonly #otherProbe: Probe = [];
   /** Since the last wait. */
   #otherReads = 0;
-  #firstRead = firstReads.step;
+  #firstRead = firstReads.increment;
 
   constructor(tracee: Tracee, clock: Clock) {
     this.#tracee = tracee;
@@ -67,14 +67,14 @@ export class Calibrations {
 
   onVdsoRead(): void {
     const outcome = this.#sample(this.#vdsoProbe);
-    if (outcome === 'grows') this.#firstRead = firstReads.step;
+    if (outcome === 'grows') this.#firstRead = firstReads.increment;
     if (outcome !== 'ended') return;
-    this.#firstRead = Math.min(this.#firstRead + firstReads.step, firstReads.max);
+    this.#firstRead = Math.min(this.#firstRead + firstReads.increment, firstReads.max);
     this.#clock.vdsoReads.endLoop();
   }
 
   onOtherRead(): void {
-    if (++this.#otherReads >= firstReads.step) this.#sample(this.#otherProbe);
+    if (++this.#otherReads >= firstReads.increment) this.#sample(this.#otherProbe);
   }
 
   #sample(probe: Probe): 'too-early' | 'grows' | 'ended' {

@@ -28,7 +28,7 @@ interface Operand {
   readonly size: number;
 }
 
-interface Step {
+interface Instruction {
   readonly state: string;
   readonly isAtomic: boolean;
   readonly address: number;
@@ -45,31 +45,32 @@ interface Counter extends Operand {
 
 /**
  * Leaves the thread in the first state of the cycle. Returns the stop if the thread makes a system call or a fault, and
- * undefined if `maxSteps` show no cycle.
+ * undefined if `maxInstructions` show no cycle.
  */
-export function findCycle(tracee: Tracee, maxSteps: number): Cycle | number | undefined {
+export function findCycle(tracee: Tracee, maxInstructions: number): Cycle | number | undefined {
   const recorder = new Recorder(tracee);
-  const steps: Step[] = [];
-  while (!isTwoRounds(steps)) {
-    if (steps.length === maxSteps) return undefined;
-    const stop = tracee.step();
-    if (stop !== stops.step) return stop;
+  const instructions: Instruction[] = [];
+  while (!isTwoRounds(instructions)) {
+    if (instructions.length === maxInstructions) return undefined;
+    const stop = tracee.singleStep();
+    if (stop !== stops.singleStep) return stop;
     // A call that the real kernel runs may change a state that the tracer does not see.
     if (tracee.steppedInstruction === 'systemCall') return undefined;
-    steps.push(recorder.nextStep());
+    instructions.push(recorder.nextInstruction());
   }
-  const round = steps.slice(steps.length / 2);
-  const counters = countersOf(steps, round);
+  const round = instructions.slice(instructions.length / 2);
+  const counters = countersOf(instructions, round);
   if (counters.some((counter) => !canSkip(counter) || isUsed(counter, round))) return undefined;
   const first = firstIndexOf(round);
   // The thread is in the last state of the round.
-  for (let left = (first + 1) % round.length; left > 0; left--) tracee.step();
+  for (let left = (first + 1) % round.length; left > 0; left--) tracee.singleStep();
   skipRounds(tracee, counters);
   const ordered = [...round.slice(first), ...round.slice(0, first)];
   return {
     states: ordered.map(({ state }) => state),
     parkingPoints: ordered.flatMap(({ isAtomic }, index) => (isAtomic || index === 0 ? index : [])),
-    outermostAddress: ordered.reduce((outer, step) => (step.stack > outer.stack ? step : outer)).address,
+    outermostAddress: ordered.reduce((outer, instruction) => (instruction.stack > outer.stack ? instruction : outer))
+      .address,
   };
 }
 
@@ -83,7 +84,7 @@ class Recorder {
     this.#tracee = tracee;
   }
 
-  nextStep(): Step {
+  nextInstruction(): Instruction {
     const tracee = this.#tracee;
     const address = tracee.get(processor.registers.instruction);
     const { isAtomic, isIncrement, flagsRead, flagsWritten, ...effects } = this.#decode(address);
@@ -110,16 +111,16 @@ class Recorder {
   }
 }
 
-function isTwoRounds(steps: readonly Step[]): boolean {
-  const half = steps.length / 2;
+function isTwoRounds(instructions: readonly Instruction[]): boolean {
+  const half = instructions.length / 2;
   if (half === 0 || !Number.isInteger(half)) return false;
-  return steps.every(({ state }, index) => index >= half || state === steps[half + index]?.state);
+  return instructions.every(({ state }, index) => index >= half || state === instructions[half + index]?.state);
 }
 
 /** The start of the least rotation, among those that begin with an atomic instruction if the round has one. */
-function firstIndexOf(round: readonly Step[]): number {
+function firstIndexOf(round: readonly Instruction[]): number {
   const hasAtomic = round.some(({ isAtomic }) => isAtomic);
-  const stateAt = (index: number) => defined(round[index % round.length], 'a step of the round').state;
+  const stateAt = (index: number) => defined(round[index % round.length], 'an instruction of the round').state;
   return round
     .flatMap(({ isAtomic }, index) => (isAtomic || !hasAtomic ? index : []))
     .reduce((least, index) => {
@@ -128,7 +129,7 @@ function firstIndexOf(round: readonly Step[]): number {
     });
 }
 
-function countersOf(before: readonly Step[], round: readonly Step[]): Counter[] {
+function countersOf(before: readonly Instruction[], round: readonly Instruction[]): Counter[] {
   const counters = new Map<number, Counter>();
   for (const [index, { increment }] of round.entries()) {
     if (increment === undefined) continue;
@@ -139,7 +140,7 @@ function countersOf(before: readonly Step[], round: readonly Step[]): Counter[] 
   return [...counters.values()].sort((one, other) => one.address - other.address);
 }
 
-function isUsed({ address, size }: Counter, round: readonly Step[]): boolean {
+function isUsed({ address, size }: Counter, round: readonly Instruction[]): boolean {
   return round.some(({ operands }) =>
     operands.some((other) => other.address < address + size && address < other.address + other.size),
   );

@@ -103,8 +103,8 @@ export class Preemptions {
       // The program may have replaced its code.
       if (tracee.nextInstruction !== 'atomic') return undefined;
       if (pointsLeft === 0) return this.#park(thread, durationMs, 'before');
-      const next = tracee.step();
-      if (next !== stops.step) return next;
+      const next = tracee.singleStep();
+      if (next !== stops.singleStep) return next;
       if (pointsLeft === 1) return this.#park(thread, durationMs, 'after');
     }
   }
@@ -118,8 +118,8 @@ export class Preemptions {
         getOrCreate(this.#atomics, thread.process, () => []).push(tracee.get(processor.registers.instruction));
       if (isAtomic && (--pointsLeft === 0 || steps >= maxSteps / 2)) return this.#park(thread, durationMs, 'before');
       this.#budget.spend(1);
-      const stop = tracee.step();
-      if (stop !== stops.step) return stop;
+      const stop = tracee.singleStep();
+      if (stop !== stops.singleStep) return stop;
       if (isAtomic && --pointsLeft === 0) return this.#park(thread, durationMs, 'after');
     }
     return undefined;

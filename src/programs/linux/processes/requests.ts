@@ -77,8 +77,8 @@ export class ThreadRequests {
     const { steps } = this.#kernel.machine;
     const { tracee } = thread;
     while (steps.watchInstruction(request.event)) {
-      const stop = tracee.step();
-      if (stop !== stops.step) return stop;
+      const stop = tracee.singleStep();
+      if (stop !== stops.singleStep) return stop;
       const heldUs = tracee.steppedInstruction === 'atomic' ? steps.takeStep('lock', request.event) : 0;
       if (heldUs > 0) return this.#delay(request, heldUs);
     }

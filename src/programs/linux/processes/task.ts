@@ -42,7 +42,7 @@ export class Task {
   readonly #context: TaskContext;
   readonly #busyWaits: BusyWaits;
   /** The call whose handler has yielded. */
-  #blocked: { readonly call: TracedCall; readonly steps: Blocking<Result> } | undefined;
+  #blocked: { readonly call: TracedCall; readonly coroutine: Blocking<Result> } | undefined;
   /** How the current call has waited so far. */
   #waiting: Waiting = 'none';
   #lastCall: string | undefined;
@@ -98,7 +98,7 @@ export class Task {
     if (typeof outcome === 'number') {
       this.#finishCall(call, outcome);
     } else {
-      this.#blocked = { call, steps: outcome };
+      this.#blocked = { call, coroutine: outcome };
       this.#continueCall();
     }
   }
@@ -107,7 +107,7 @@ export class Task {
     this.#stopWaiting();
     this.thread.process.stops.remove(this.#onStop);
     this.#context.runnable.delete(this);
-    this.#blocked?.steps.return(0);
+    this.#blocked?.coroutine.return(0);
   }
 
   #runToStop(): void {
@@ -143,10 +143,10 @@ export class Task {
   }
 
   #continueCall(): void {
-    const { call, steps } = defined(this.#blocked, 'the blocked call');
+    const { call, coroutine } = defined(this.#blocked, 'the blocked call');
     let next: IteratorResult<Wait, Result>;
     try {
-      next = steps.next(this.#wakeup);
+      next = coroutine.next(this.#wakeup);
     } catch (error) {
       next = { done: true, value: resultOf(error) };
     }

@@ -81,8 +81,8 @@ export class Yields implements Subsystem {
     if (!this.#searchers.delete(thread)) return undefined;
     for (let steps = 0; steps < search.steps; steps++) {
       processor.removePause?.(thread.tracee);
-      const stop = thread.tracee.step();
-      if (stop !== stops.step) return stop;
+      const stop = thread.tracee.singleStep();
+      if (stop !== stops.singleStep) return stop;
     }
     return undefined;
   }

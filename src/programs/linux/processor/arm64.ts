@@ -229,7 +229,7 @@ export const arm64: Processor = {
 
   instructionBytes: { alignment: instructionBytes, max: instructionBytes, call: instructionBytes },
   instructionKind,
-  step: (tracee, kind, stepOnce) => (kind === 'atomic' ? stepAtomic(tracee, stepOnce) : stepOnce()),
+  singleStep: (tracee, kind, stepOnce) => (kind === 'atomic' ? stepAtomic(tracee, stepOnce) : stepOnce()),
   setBreakpoint(realTid, address) {
     debugState.encodeInto(debugRegisters, 0, {
       address: address ?? 0,

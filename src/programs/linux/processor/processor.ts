@@ -67,7 +67,7 @@ export interface Processor {
   /** The kind of the instruction with which `bytes` start. */
   instructionKind(bytes: Buffer): InstructionKind;
   /** Runs the next instruction, or more if they belong together. `stepOnce` single-steps, and returns the stop. */
-  step(tracee: ProcessorTracee, kind: InstructionKind, stepOnce: () => number): number;
+  singleStep(tracee: ProcessorTracee, kind: InstructionKind, stepOnce: () => number): number;
   /** If the next instruction only pauses a spinning thread, and is slow, replaces it with a no-op. */
   removePause?(tracee: ProcessorTracee): void;
   /** Errors are ignored, because not every machine has debug registers. */

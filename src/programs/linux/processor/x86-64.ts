@@ -184,7 +184,7 @@ export const x86_64: Processor = {
 
   instructionBytes: { alignment: 1, max: 15, call: 2 },
   instructionKind,
-  step,
+  singleStep,
   removePause,
   setBreakpoint(realTid, address) {
     if (address !== undefined) libc().ptrace(PTRACE.POKEUSER, realTid, debugRegisters.address, address);
@@ -224,7 +224,7 @@ function removePause(tracee: ProcessorTracee): void {
 }
 
 /** Removes the trap flag from the copies of the flags that the program can read. */
-function step(tracee: ProcessorTracee, kind: InstructionKind, stepOnce: () => number): number {
+function singleStep(tracee: ProcessorTracee, kind: InstructionKind, stepOnce: () => number): number {
   const stop = stepOnce();
   if (kind === 'systemCall') tracee.set(registers.savedFlags, tracee.get(registers.savedFlags) & ~trapFlag);
   if (kind === 'pushFlags' && stop === SIGTRAP) {

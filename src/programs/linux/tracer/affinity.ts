@@ -10,7 +10,7 @@ const setBytes = 128;
 const allowed = Buffer.alloc(setBytes);
 const single = Buffer.alloc(setBytes);
 
-/** In the first `balancingMs` of each period, the real kernel may move the tracer between two steps. */
+/** In the first `balancingMs` of each period, the real kernel may move the tracer between two time slices. */
 const periodMs = 50;
 const balancingMs = 5;
 
@@ -33,8 +33,8 @@ function pinTracer(): number {
 }
 
 /**
- * Call this after each step. Unpinning after all of them costs 4% of a run of etcd. Without any, two tracers could
- * share a CPU for ever.
+ * Call this after each time slice. Unpinning after all of them costs 4% of a run of etcd. Without any, two tracers
+ * could share a CPU for ever.
  */
 export function allowBalancing(): void {
   if (realNowMs() % periodMs < balancingMs) unpinTracer();

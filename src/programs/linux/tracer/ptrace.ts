@@ -33,15 +33,15 @@ export const SIGCHLD = 17;
 export const SIGSTOP = 19;
 
 /**
- * Reasons for a stop. `gone`: the thread has exited. `callExit`: a syscall-exit-stop. `step`: one instruction has run.
- * `tick`: the watchdog's timer has fired. `target`: the thread is at `Tracee.target`. Any other reason is the number of
- * a signal.
+ * Reasons for a stop. `gone`: the thread has exited. `callExit`: a syscall-exit-stop. `singleStep`: one instruction has
+ * run. `tick`: the watchdog's timer has fired. `target`: the thread is at `Tracee.target`. Any other reason is the
+ * number of a signal.
  */
 export const stops = {
   target: -4,
   breakpoint: -3,
   tick: -2,
-  step: -1,
+  singleStep: -1,
   gone: 0,
   callExit: 0x85,
   fork: 0x105,

@@ -27,9 +27,9 @@ const uncheckedCalls: CallTable = { mmap: 'passed', close: 'passed' };
 const load = (operand: number) => encode(sockFilter, { code: BPF_LD_W_ABS, operand });
 const end = (operand: number) => encode(sockFilter, { code: BPF_RET, operand });
 
-/** Runs `steps` if the test `code` holds between the loaded value and `operand`. */
-function when(code: number, operand: number, ...steps: readonly Buffer[]): Buffer {
-  const body = Buffer.concat(steps);
+/** Runs `instructions` if the test `code` holds between the loaded value and `operand`. */
+function when(code: number, operand: number, ...instructions: readonly Buffer[]): Buffer {
+  const body = Buffer.concat(instructions);
   return Buffer.concat([encode(sockFilter, { code, operand, skipIfFalse: body.length / sockFilter.size }), body]);
 }
 

@@ -45,9 +45,9 @@ export class Tracee {
   readonly registers = Buffer.alloc(registers.size);
   /** The number of the program's last system call. */
   callNumber = -1;
-  /** The instruction that the last `step` began with. */
+  /** The instruction that the last `singleStep` began with. */
   steppedInstruction: InstructionKind = 'other';
-  /** Before the instruction at this address, `run` and `step` return `stops.target`. */
+  /** Before the instruction at this address, `run` and `singleStep` return `stops.target`. */
   target: number | undefined;
   readonly #context: TraceContext;
   readonly #registersAddress = addressOf(this.registers);
@@ -123,8 +123,8 @@ export class Tracee {
     const address = this.get(registers.instruction);
     if (address === this.target) return stops.target;
     if (address === breakpoint && this.target === undefined && processor.resumeFlag === undefined) {
-      const stop = this.step();
-      if (stop !== stops.step) return stop;
+      const stop = this.singleStep();
+      if (stop !== stops.singleStep) return stop;
     }
     this.#setBreakpoint(this.target ?? breakpoint);
     const stop = this.#runProgram(PTRACE.CONT);
@@ -136,16 +136,16 @@ export class Tracee {
   }
 
   /**
-   * Like `run`, but returns `stops.step` after one instruction, and no tick. The program cannot notice: the kernel
-   * would reset a blocked or ignored SIGTRAP, but masks and ignored signals exist only in the tracer.
+   * Like `run`, but returns `stops.singleStep` after one instruction, and no tick. The program cannot notice: the
+   * kernel would reset a blocked or ignored SIGTRAP, but masks and ignored signals exist only in the tracer.
    */
-  step(): number {
+  singleStep(): number {
     if (this.get(registers.instruction) === this.target) return stops.target;
     const kind = this.nextInstruction;
     this.#setBreakpoint(undefined);
-    const stop = processor.step(this, kind, this.#stepOnce);
+    const stop = processor.singleStep(this, kind, this.#stepOnce);
     this.steppedInstruction = kind;
-    return stop === SIGTRAP && kind !== 'breakpoint' ? stops.step : stop;
+    return stop === SIGTRAP && kind !== 'breakpoint' ? stops.singleStep : stop;
   }
 
   /** Runs the program's current system call in the real kernel. The copy of the registers keeps its arguments. */

@@ -49,7 +49,7 @@ export class TracerWatchdog {
   /** CPU time since all threads were last waiting, or since the program loaded another file. */
   #busyMs = 0;
   #ticks = 0;
-  /** The tracer's CPU time at the last check within this step. */
+  /** The tracer's CPU time at the last check within this time slice. */
   #checkedMs: number | undefined;
 
   constructor(kernel: Kernel) {
@@ -87,7 +87,7 @@ export class TracerWatchdog {
     this.#openedFiles.add(file);
   }
 
-  onStepEnd(isIdle: boolean): void {
+  onSliceEnd(isIdle: boolean): void {
     this.#checkedMs = undefined;
     if (isIdle) this.#busyMs = 0;
   }

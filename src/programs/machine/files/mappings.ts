@@ -67,12 +67,12 @@ export class Mappings {
     if (!this.#writable.has(file)) return;
     const content = defined(file.content, 'the content of a mapped file');
     const { sectorBytes } = this.#device;
-    const step = sectorBytes * sectorsPerComparison;
+    const strideBytes = sectorBytes * sectorsPerComparison;
     const end = Math.min(offset + length, content.size);
     const memory = defined(this.#memories.get(file)?.values().next().value, 'the memory of a mapped file');
-    for (let from = memory.skipHole(offset); from < end; from = memory.skipHole(from + step)) {
+    for (let from = memory.skipHole(offset); from < end; from = memory.skipHole(from + strideBytes)) {
       from -= from % sectorBytes;
-      this.#compare(content, from, memory.read(from, Math.min(step, end - from)));
+      this.#compare(content, from, memory.read(from, Math.min(strideBytes, end - from)));
     }
   }
 

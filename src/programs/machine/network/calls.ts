@@ -83,7 +83,7 @@ export interface SocketCalls {
   status(socket: SocketId): SocketStatus | FailedCall;
   /** Has no effect. Undefined for any socket but a connection to another machine. */
   preview(socket: SocketId, maxBytes: number): SocketPreview | undefined;
-  /** Grows when a reset or a timeout ends a connection to another machine, which happens only between steps. */
+  /** Grows when a reset or a timeout ends a connection to another machine, which happens only between time slices. */
   closedCount(): number;
   /** The number of bytes that fit into the send buffer, or `EAGAIN`. */
   write(socket: SocketId, bytes: Uint8Array): number | FailedCall;

@@ -277,9 +277,9 @@ interface Lifecycle {
 /** Takes over the thread, as soon as the current real callback has returned. */
 export function runEventLoop(lifecycle: Lifecycle): void {
   const ignore = () => undefined;
-  const steps = run(lifecycle);
+  const coroutine = run(lifecycle);
   // The result is the time of the next real callback: 1 means as soon as possible.
-  realTimers.setupTimers(ignore, () => steps.next().value);
+  realTimers.setupTimers(ignore, () => coroutine.next().value);
   realTimers.scheduleTimer.call(timers, 1);
   realTimers.toggleTimerRef.call(timers, true);
   replace(timers, { getLibuvNow: loopTimeMs, scheduleTimer, toggleTimerRef: ignore, toggleImmediateRef: ignore });

@@ -272,7 +272,7 @@ export class Leader implements ReplicaRole {
     this.#advanceCommitIndex();
     this.#sendBatchIfDue();
     this.#reads.answerReady();
-    this.#proposeConfiguration(this.#reconfiguration.nextStep());
+    this.#proposeConfiguration(this.#reconfiguration.nextConfiguration());
     // A removed leader commits the configuration without itself, then leaves (Raft, section 6).
     const isRemoved = !this.#replica.mayCampaign;
     if (isRemoved) this.#transferLeadership(0);
@@ -374,7 +374,7 @@ class Reconfiguration {
   }
 
   /** The next step of the change in progress, if it is due. */
-  nextStep(): Configuration | undefined {
+  nextConfiguration(): Configuration | undefined {
     const { index, sets, targetVoters, changeCount } = this.#replica.log.configurations.current;
     const [voters = [], replacement] = sets;
     if ((replacement === undefined && targetVoters.length === 0) || !this.#mayChange) return undefined;

@@ -21,7 +21,7 @@ interface QueriedReplica {
 }
 
 /** Entries that a search for a session reads at a time. A whole room may not fit into memory. */
-const searchStep = 1_024;
+const searchStride = 1_024;
 /** The most reads of messages in progress. Further requests are dropped, and their senders ask again. */
 const maxPageReads = 256;
 
@@ -125,7 +125,7 @@ export class RoomQueries {
     count: number,
     then: (found?: LastRequest) => void,
   ): void {
-    const from = Math.max(0, count - searchStep);
+    const from = Math.max(0, count - searchStride);
     this.#replica.log.read(indexes.slice(from, count), (entries) => {
       const sender = entries
         ?.map(({ body }) => messageOfEntry(body)?.sender)

@@ -13,8 +13,8 @@ async function showViewer(): Promise<void> {
   current = box;
   if (box === undefined) return;
   const diagram = await unpack<DiagramData>(box.dataset.diagram ?? '');
-  const steps = Array.from(page?.querySelectorAll<HTMLElement>('.block :is(.steps li, .conflict tbody)') ?? []);
-  if (current === box) render(<Viewer diagram={diagram} steps={steps} />, box);
+  const items = Array.from(page?.querySelectorAll<HTMLElement>('.block :is(.steps li, .conflict tbody)') ?? []);
+  if (current === box) render(<Viewer diagram={diagram} items={items} />, box);
 }
 
 addEventListener('hashchange', showViewer);

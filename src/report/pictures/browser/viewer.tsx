@@ -18,10 +18,10 @@ const legend =
 interface ViewerProps {
   readonly diagram: DiagramData;
   /** The rows of the finding's block, which is static HTML. They correspond to `diagram.mainRows`. */
-  readonly steps: readonly HTMLElement[];
+  readonly items: readonly HTMLElement[];
 }
 
-export function Viewer({ diagram, steps }: ViewerProps) {
+export function Viewer({ diagram, items }: ViewerProps) {
   const { mainRows, nodes, omitted } = diagram;
   const [selected, setSelected] = useState(mainRows[0] ?? 0);
   const [filter, setFilter] = useState<Filter>({
@@ -33,12 +33,12 @@ export function Viewer({ diagram, steps }: ViewerProps) {
   const shown = useMemo(() => indicesOf(diagram, (row) => isInDiagram(row, filter)), [diagram, filter]);
   const rowSelection: RowSelection = { diagram, selected, select: (index) => setSelected(index ?? selected) };
   useLayoutEffect(() => {
-    for (const [nth, step] of steps.entries()) {
-      step.tabIndex = 0;
-      step.ariaCurrent = String(mainRows[nth] === selected);
-      step.onfocus = () => rowSelection.select(mainRows[nth]);
-      step.onclick = showSelectedRow;
-      step.onkeydown = ({ key }) => onKeyInBlock(key, steps, nth);
+    for (const [nth, item] of items.entries()) {
+      item.tabIndex = 0;
+      item.ariaCurrent = String(mainRows[nth] === selected);
+      item.onfocus = () => rowSelection.select(mainRows[nth]);
+      item.onclick = showSelectedRow;
+      item.onkeydown = ({ key }) => onKeyInBlock(key, items, nth);
     }
   }, [selected]);
   if (diagram.rows.length === 0) return null;
@@ -73,10 +73,10 @@ function showSelectedRow(): void {
 }
 
 /** Returns false to prevent the browser's own action for the key. */
-function onKeyInBlock(key: string, steps: readonly HTMLElement[], nth: number): boolean {
+function onKeyInBlock(key: string, items: readonly HTMLElement[], nth: number): boolean {
   if (key === 'Enter') showSelectedRow();
   if (key !== 'ArrowDown' && key !== 'ArrowUp') return true;
-  const target = steps[key === 'ArrowDown' ? nth + 1 : nth - 1];
+  const target = items[key === 'ArrowDown' ? nth + 1 : nth - 1];
   target?.focus();
   return target === undefined;
 }

@@ -5,11 +5,11 @@ import { type Flight, hasHappened, type Instant, type Scene, type SceneOutage } 
 
 /**
  * The playback position. `atUs` is the virtual time, which is the same for all runs on the page. If several events of a
- * run happen at that time, `step` selects the diagram row of one of them; the default is the last.
+ * run happen at that time, `selected` is the diagram row of one of them; the default is the last.
  */
 export interface Playhead {
   readonly atUs: number;
-  readonly step?: { readonly diagram: Scene['diagram']; readonly row: number };
+  readonly selected?: { readonly diagram: Scene['diagram']; readonly row: number };
 }
 
 export interface PlaybackFrame extends Instant {
@@ -25,11 +25,11 @@ export interface Selection {
   readonly flight?: Flight;
 }
 
-export function frameOf(scene: Scene, { atUs, step }: Playhead): PlaybackFrame {
+export function frameOf(scene: Scene, { atUs, selected }: Playhead): PlaybackFrame {
   const { rows } = scene.diagram;
-  const isStep = step?.diagram === scene.diagram;
-  const row = isStep ? step.row : rows.findLastIndex((each) => each.atUs <= atUs);
-  const event = isStep ? itemAt(rows, row).event : scene.eventTimesUs.findLastIndex((us) => us <= atUs);
+  const isSelected = selected?.diagram === scene.diagram;
+  const row = isSelected ? selected.row : rows.findLastIndex((each) => each.atUs <= atUs);
+  const event = isSelected ? itemAt(rows, row).event : scene.eventTimesUs.findLastIndex((us) => us <= atUs);
   const now = { atUs, event };
   return {
     ...now,

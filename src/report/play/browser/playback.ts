@@ -68,7 +68,7 @@ export function usePlayback(scenes: readonly Scene[], isBusy: boolean): Playback
 }
 
 function advance(scenes: readonly Scene[], fromUs: number, elapsedMs: number, latencyUs: number): number {
-  const stepUs = (elapsedMs * latencyUs) / flightMs;
+  const advanceUs = (elapsedMs * latencyUs) / flightMs;
   const idleEndsUs = scenes.map(({ flights, healUs }) => {
     const next = flights.find(({ isHeartbeat, endUs }) => !isHeartbeat && endUs > fromUs);
     return Math.min(next?.atUs ?? Number.POSITIVE_INFINITY, fromUs < healUs ? healUs : Number.POSITIVE_INFINITY);
@@ -76,8 +76,8 @@ function advance(scenes: readonly Scene[], fromUs: number, elapsedMs: number, la
   const minUsPerMs = scenes.map(({ healUs, endUs }) =>
     fromUs < healUs ? healUs / maxIdleMs.chaos : (endUs - healUs) / maxIdleMs.recovery,
   );
-  const idleStepUs = Math.max(stepUs * idleFactor, elapsedMs * Math.max(...minUsPerMs));
-  return Math.ceil(Math.max(fromUs + stepUs, Math.min(fromUs + idleStepUs, ...idleEndsUs)));
+  const idleAdvanceUs = Math.max(advanceUs * idleFactor, elapsedMs * Math.max(...minUsPerMs));
+  return Math.ceil(Math.max(fromUs + advanceUs, Math.min(fromUs + idleAdvanceUs, ...idleEndsUs)));
 }
 
 export function medianLatencyUs(scene: Scene | undefined): number {

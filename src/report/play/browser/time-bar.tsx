@@ -1,4 +1,4 @@
-/** The virtual time of a run from left to right, with its faults and the steps of its timeline. */
+/** The virtual time of a run from left to right, with its faults and the rows of its timeline. */
 import { useMemo } from 'preact/hooks';
 import { indicesOf, next, previous, type RowSelection } from '../../pictures/browser/selection.ts';
 import { type DiagramData, formatTime, type Row } from '../../pictures/diagram-data.ts';

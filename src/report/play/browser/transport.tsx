@@ -61,7 +61,7 @@ export function rowSelectionOf(frame: PlaybackFrame, seek: Playback['seek']): Ro
 }
 
 function cursorAt({ scene }: PlaybackFrame, row: number): Playhead {
-  return { atUs: scene.diagram.rows[row]?.atUs ?? 0, step: { diagram: scene.diagram, row } };
+  return { atUs: scene.diagram.rows[row]?.atUs ?? 0, selected: { diagram: scene.diagram, row } };
 }
 
 /** Whether stepping stops at this row. It skips timers, reads, disk operations, and packets that carry no message. */

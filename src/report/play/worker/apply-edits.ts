@@ -9,11 +9,11 @@ import { makeMessage } from '../../../contract/index.ts';
 import { completeAction } from '../../../scenario/faults/action.ts';
 import {
   type Case,
-  type FaultStep,
   isRecordedFault,
-  nameOfStep,
+  nameOfFault,
   type RecordedFault,
   type RecordedOperation,
+  type ScheduledFault,
   withIds,
 } from '../../../scenario/index.ts';
 import { cuts } from '../../../scenario/values/targets.ts';
@@ -39,7 +39,7 @@ export type EditEffect =
   | ({ readonly kind: 'decision' } & Override)
   | { readonly kind: 'switch' };
 
-/** `base` has only recorded steps. @throws Error if the edits are invalid for the case. */
+/** `base` has only recorded actions. @throws Error if the edits are invalid for the case. */
 export function applyEdits(base: Case, edits: readonly PlayEdit[]): EditedCase {
   const healUs = healUsOf(base);
   if (edits.some((edit) => 'atUs' in edit && edit.atUs >= healUs))
@@ -89,7 +89,7 @@ function effectOf(edit: PlayEdit, { lastMessageNumber, faults }: Case): EditEffe
     case 'switch':
       return { kind: 'switch' };
     default:
-      return { kind: 'fault', name: nameOfStep(lastOf(faults)) };
+      return { kind: 'fault', name: nameOfFault(lastOf(faults)) };
   }
 }
 
@@ -100,8 +100,8 @@ function effectOf(edit: PlayEdit, { lastMessageNumber, faults }: Case): EditEffe
 function withMessage(given: Case, { atUs, node, room, text }: Extract<PlayEdit, { kind: 'send' }>): Case {
   const lastMessageNumber = given.lastMessageNumber + 1;
   const operation = { kind: 'broadcast', room, message: makeMessage(`${node}-${lastMessageNumber}`, text) } as const;
-  const step: RecordedOperation = { isRecorded: true, atUs, node, operation };
-  const operations = [...given.operations, step].sort((one, other) => one.atUs - other.atUs);
+  const action: RecordedOperation = { isRecorded: true, atUs, node, operation };
+  const operations = [...given.operations, action].sort((one, other) => one.atUs - other.atUs);
   return { ...given, operations, lastMessageNumber };
 }
 
@@ -128,11 +128,11 @@ function withDecision(given: Case, { decision, value }: Override): Case {
     return { ...given, pins: [...others, { decision, value }] };
   }
   const { fault, what, part } = decision;
-  const withChoice = (step: FaultStep): FaultStep => {
-    if (!isRecordedFault(step) || nameOfStep(step) !== faultName(fault)) return step;
-    const others = step.timing.choices.filter((choice) => choice.what !== what || choice.part !== part);
+  const withChoice = (action: ScheduledFault): ScheduledFault => {
+    if (!isRecordedFault(action) || nameOfFault(action) !== faultName(fault)) return action;
+    const others = action.timing.choices.filter((choice) => choice.what !== what || choice.part !== part);
     const choice = { what, ...(part !== undefined && { part }), value };
-    return { ...step, timing: { ...step.timing, choices: [...others, choice] } };
+    return { ...action, timing: { ...action.timing, choices: [...others, choice] } };
   };
   return { ...given, faults: given.faults.map(withChoice) };
 }
@@ -152,7 +152,7 @@ function switchedOffBy(edits: readonly PlayEdit[]): ReadonlySet<string> {
 function without(given: Case, ids: ReadonlySet<string>): Case {
   return {
     ...given,
-    faults: given.faults.filter((step) => !ids.has(nameOfStep(step))),
+    faults: given.faults.filter((action) => !ids.has(nameOfFault(action))),
     pins: given.pins.filter(({ decision }) => !ids.has(idOf(decision))),
   };
 }
@@ -160,18 +160,18 @@ function without(given: Case, ids: ReadonlySet<string>): Case {
 /** `sometimes` and `at-least` describe the unedited run. */
 function withoutRequirements(given: Case): Case {
   const atLeast = { count: 0, ofPpm: fraction.max };
-  return { ...given, sometimes: [], atLeast: {}, faults: given.faults.map((step) => ({ ...step, atLeast })) };
+  return { ...given, sometimes: [], atLeast: {}, faults: given.faults.map((action) => ({ ...action, atLeast })) };
 }
 
-function describeFault(step: RecordedFault) {
-  const { when, choices } = step.timing;
+function describeFault(action: RecordedFault) {
+  const { when, choices } = action.timing;
   const time = 'atUs' in when ? `at ${formatTime(when.atUs)}` : `after ${when.after}`;
   const nodesOf = (side: string) => choices.flatMap(({ what, part }) => (what === side ? part : [])).join('+');
   // Name the nodes that the adversary chose: `chosen-to-chosen` becomes `r1-to-r2+r3`.
-  const target = step.id.target
+  const target = action.id.target
     .replace(/-(to|and)-chosen$/, `-$1-${nodesOf('other')}`)
     .replace(/\bchosen\b/, nodesOf('target'));
-  return { id: nameOfStep(step), label: `${step.verb} ${target} ${time}` };
+  return { id: nameOfFault(action), label: `${action.verb} ${target} ${time}` };
 }
 
 function describePin({ decision, value }: Override) {

@@ -57,7 +57,7 @@ export function outagesOf(details: RunDetails): readonly SceneOutage[] {
 function durationOf({ event, node }: TraceEntry, details: RunDetails): SceneOutage['duration'] {
   const injected = details.injectedFaults.find(({ after, until }) => after < event && event <= until);
   if (injected === undefined) return undefined;
-  const { fault, step: rule } = injected;
+  const { fault, action: rule } = injected;
   if (['partition', 'clog', 'grey'].includes(rule.verb)) return { about: 'fault', fault, what: 'lasts' };
   if (rule.verb !== 'crash' && rule.verb !== 'power-loss') return undefined;
   const what = perNode('lasts', rule.target, { name: nodeNamerOf(details)(node) });

@@ -14,7 +14,7 @@ import {
   withDescribingTrace,
 } from '../../../run/index.ts';
 import { caseSchema, printCase } from '../../../scenario/case-data.ts';
-import { type Case, nameOfStep } from '../../../scenario/index.ts';
+import { type Case, nameOfFault } from '../../../scenario/index.ts';
 import { registry } from '../../../search/load/built-in-protocols.ts';
 import { countersOf } from '../../../search/totals/of-run.ts';
 import { faultName } from '../../../simulator/random/index.ts';
@@ -135,7 +135,7 @@ function pictureOf(
 function warningsOf({ result, details }: FinishedRun, { faults }: Case, protocol: Protocol): readonly string[] {
   const { failures, faulty } = result.model;
   const injected = new Set(details.injectedFaults.map(({ fault }) => faultName(fault)));
-  const missed = faults.map(nameOfStep).filter((name) => !injected.has(name));
+  const missed = faults.map(nameOfFault).filter((name) => !injected.has(name));
   const limit = faulty === 'all' ? '' : ` The model limits the nodes that are down at once (faulty: ${faulty}).`;
   const isOutsideModel = protocol.model?.failures === 'none' && failures !== 'none';
   return [

@@ -7,7 +7,7 @@ import { completeAction } from '../../../scenario/faults/action.ts';
 import { maxHoldUs, maxStepNumber } from '../../../scenario/faults/kinds/hold.ts';
 import { isJoin, type RaceOperation, type RacePlan } from '../../../scenario/race.ts';
 import { isStepSince, type ProgramStep, type SimNode } from '../../../simulator/index.ts';
-import type { Steps } from '../../steps.ts';
+import type { Coroutine } from '../../coroutine.ts';
 import type { ScriptContext } from '../context.ts';
 import { RaceClients } from './race-clients.ts';
 import { type ListedStep, listSteps, stepsToHold } from './steps.ts';
@@ -52,7 +52,7 @@ export class Race {
   }
 
   /** Returns whether all rounds have run. All clients are online afterwards. */
-  *run(): Steps<boolean> {
+  *run(): Coroutine<boolean> {
     const { holds } = this.#context.simulator;
     const stopListening = holds.listen((step) => this.#onStep(step));
     try {
@@ -74,7 +74,7 @@ export class Race {
     if (this.#listing !== undefined && isStepSince(this.#listing.event, step)) this.#listing.steps.push(step);
   }
 
-  *#holdEachStep(): Steps {
+  *#holdEachStep(): Coroutine {
     const { first, second } = this.#plan;
     for (const step of stepsToHold(yield* this.#runInSequence(), this.#plan)) {
       yield* this.#prepare(1);
@@ -90,7 +90,7 @@ export class Race {
   }
 
   /** Returns the steps of the first operation. */
-  *#runInSequence(): Steps<readonly ListedStep[]> {
+  *#runInSequence(): Coroutine<readonly ListedStep[]> {
     const { simulator, scenario } = this.#context;
     const { first, second } = this.#plan;
     yield* this.#prepare(1);
@@ -110,7 +110,7 @@ export class Race {
   }
 
   /** Locks are steps only while a hold waits for one, so this hold waits for a step that never comes. */
-  *#watchLocks(): Steps {
+  *#watchLocks(): Coroutine {
     const { nodesWithLocks } = this.#context.simulator.holds;
     const nodes = this.#servers.filter(({ id }) => nodesWithLocks.has(id)).map(({ name }) => name);
     if (!this.#plan.locks || nodes.length === 0) return;
@@ -123,7 +123,7 @@ export class Race {
   }
 
   /** A backlog is expensive, so a single join is held at one step after the other. */
-  *#joinWithBacklog(): Steps {
+  *#joinWithBacklog(): Coroutine {
     const { first, second, backlog } = this.#plan;
     const nextStep = { kind: 'connection', nodes: this.#servers.map(({ name }) => name), nth: 1 } as const;
     yield* this.#runAlone(second);
@@ -145,7 +145,7 @@ export class Race {
    * A client that is to join leaves, and misses some messages. The clients outside the race leave too, so that each of
    * the two may be the first or the last in its room.
    */
-  *#prepare(missedCount: number): Steps {
+  *#prepare(missedCount: number): Coroutine {
     const { first, second, sender, offline } = this.#plan;
     const clients = this.#clients;
     const operations = [first, second];
@@ -170,7 +170,7 @@ export class Race {
    * Nobody sends until all have every message, because a later message can hide a lost wake-up. Then the absent
    * clients catch up, and one more message shows that all still listen.
    */
-  *#check(): Steps {
+  *#check(): Coroutine {
     const { sender, first } = this.#plan;
     yield* this.#settle();
     this.#clients.joinAll();
@@ -191,7 +191,7 @@ export class Race {
   }
 
   /** Returns false if the step has not come, because the operation has taken another path this time. */
-  #awaitHold(withinUs: number): Steps<boolean> {
+  #awaitHold(withinUs: number): Coroutine<boolean> {
     return this.#waitFor(() => this.#heldForUs > 0, withinUs);
   }
 
@@ -214,7 +214,7 @@ export class Race {
     return messageId;
   }
 
-  *#settle(onServed = () => {}): Steps {
+  *#settle(onServed = () => {}): Coroutine {
     const clients = this.#clients;
     if (!(yield* this.#waitFor(() => clients.areServed, this.#context.scenario.heal.withinUs + maxHoldUs)))
       throw new Stalled();
@@ -226,7 +226,7 @@ export class Race {
   }
 
   /** Polls at growing intervals. Returns whether the condition has become true within the limit. */
-  *#waitFor(isMet: () => boolean, limitUs: number): Steps<boolean> {
+  *#waitFor(isMet: () => boolean, limitUs: number): Coroutine<boolean> {
     const startUs = this.#nowUs;
     while (!isMet()) {
       const waitedUs = this.#nowUs - startUs;

@@ -4,7 +4,7 @@
  */
 import { groupBy, itemAt } from '../../../base/lists.ts';
 import { longestFaultUs } from '../../../scenario/faults/action.ts';
-import { type Case, type FaultStep, nameOfStep, originOf, type RecordedFault } from '../../../scenario/index.ts';
+import { type Case, nameOfFault, originOf, type RecordedFault, type ScheduledFault } from '../../../scenario/index.ts';
 import { type RandomStream, ruleName } from '../../../simulator/random/index.ts';
 import {
   changeFaults,
@@ -18,14 +18,14 @@ import {
 
 /** A fault with a fixed time. */
 interface TimedFault {
-  readonly step: RecordedFault;
+  readonly action: RecordedFault;
   readonly fromUs: number;
   readonly untilUs: number;
 }
 
 /** The means of the adversary, which a recorded case does not list. */
 export interface AttackMeans {
-  readonly rules: readonly FaultStep[];
+  readonly rules: readonly ScheduledFault[];
   readonly nodes: readonly string[];
 }
 
@@ -46,9 +46,9 @@ export function attackEditsOf(means: AttackMeans, random: RandomStream): readonl
 /** In the order of their times. */
 export function timedFaultsOf(given: Case): readonly TimedFault[] {
   return recordedFaultsOf(given)
-    .flatMap((step) => {
-      const { when } = step.timing;
-      return 'atUs' in when ? { step, fromUs: when.atUs, untilUs: when.atUs + (chosenLengthUs(step) ?? 0) } : [];
+    .flatMap((action) => {
+      const { when } = action.timing;
+      return 'atUs' in when ? { action, fromUs: when.atUs, untilUs: when.atUs + (chosenLengthUs(action) ?? 0) } : [];
     })
     .sort((one, other) => one.fromUs - other.fromUs);
 }
@@ -72,7 +72,7 @@ function cutFirstPeriods(given: Case, random: RandomStream): Case {
   const kept = random.chance(50) ? operations : operations.filter(({ atUs }) => atUs >= oldStartUs);
   return {
     ...changeFaults((fault) => movedFault(fault, moved))(withoutFaults(given, ended)),
-    operations: kept.map((step) => ({ ...step, atUs: moved(step.atUs) })),
+    operations: kept.map((action) => ({ ...action, atUs: moved(action.atUs) })),
     healAtUs: moved(given.healAtUs ?? 0),
   };
 }
@@ -85,7 +85,7 @@ function removePeriods(given: Case, random: RandomStream): Case {
 }
 
 function removeRule(given: Case, random: RandomStream): Case {
-  return withoutFaults(given, random.oneOf(groupBy(timedFaultsOf(given), ({ step }) => ruleName(step.id))));
+  return withoutFaults(given, random.oneOf(groupBy(timedFaultsOf(given), ({ action }) => ruleName(action.id))));
 }
 
 function removeShortFaults(given: Case, random: RandomStream): Case {
@@ -103,9 +103,9 @@ function mergeFaults(given: Case, random: RandomStream): Case {
   const replaced = itemAt(nearby, 1);
   const fromUs = Math.min(kept.fromUs, replaced.fromUs);
   const untilUs = Math.max(kept.untilUs, replaced.untilUs);
-  if (!allowsLength(kept.step, untilUs - fromUs)) return given;
-  const extended = movedFault(kept.step, (us) => (us === kept.fromUs ? fromUs : untilUs));
-  return withFaultReplaced(withoutFaults(given, [replaced]), kept.step, extended);
+  if (!allowsLength(kept.action, untilUs - fromUs)) return given;
+  const extended = movedFault(kept.action, (us) => (us === kept.fromUs ? fromUs : untilUs));
+  return withFaultReplaced(withoutFaults(given, [replaced]), kept.action, extended);
 }
 
 /** Keeps an operation for every two faults, because spare messages let the failure survive other edits. */
@@ -117,10 +117,10 @@ function removeOperation(given: Case, random: RandomStream): Case {
 
 /** Blocks the links of a grey fault instead, so that the failure no longer depends on the delay of each packet. */
 function replaceGreyFault(given: Case, { rules, nodes }: AttackMeans, random: RandomStream): Case {
-  const greyFaults = timedFaultsOf(given).filter(({ step }) => step.verb === 'grey');
+  const greyFaults = timedFaultsOf(given).filter(({ action }) => action.verb === 'grey');
   if (greyFaults.length === 0) return given;
-  const { step: grey, fromUs, untilUs } = random.oneOf(greyFaults);
-  const canReplace = (rule: FaultStep) =>
+  const { action: grey, fromUs, untilUs } = random.oneOf(greyFaults);
+  const canReplace = (rule: ScheduledFault) =>
     (rule.verb === 'partition' || rule.verb === 'clog') &&
     rule.packets === undefined &&
     allowsLength(rule, untilUs - fromUs);
@@ -137,13 +137,13 @@ function periodsOf(faults: readonly TimedFault[]) {
 }
 
 /** An edit must not make a fault longer than its rule allows, because the protocol may rely on that bound. */
-function allowsLength(rule: FaultStep, lengthUs: number): boolean {
+function allowsLength(rule: ScheduledFault, lengthUs: number): boolean {
   return originOf(rule.timing) === 'adversary' && lengthUs <= longestFaultUs(rule, []);
 }
 
 function withoutFaults(given: Case, faults: readonly TimedFault[]): Case {
-  const removed = new Set(faults.map(({ step }) => nameOfStep(step)));
-  return { ...given, faults: given.faults.filter((step) => !removed.has(nameOfStep(step))) };
+  const removed = new Set(faults.map(({ action }) => nameOfFault(action)));
+  return { ...given, faults: given.faults.filter((action) => !removed.has(nameOfFault(action))) };
 }
 
 function withFaultReplaced(given: Case, old: RecordedFault, replacement: RecordedFault): Case {

@@ -46,7 +46,7 @@ export interface ShrinkCandidate {
   readonly alignedTo?: Occurrences | undefined;
 }
 
-/** A finished run, with two cases that repeat it. Both have only recorded steps. */
+/** A finished run, with two cases that repeat it. Both have only recorded actions. */
 export interface RecordedRun extends FinishedRun {
   readonly system: System;
   /** Pins exactly the decisions used, and has no seed. Equals `seededCase` for a run above `maxPinnedEvents`. */
@@ -233,7 +233,7 @@ export class CandidateRunner {
         return undefined;
       }
       this.#original ??= {
-        case: withoutSteps(run.case),
+        case: withoutActions(run.case),
         cluster: clusterOf(run),
         damage: lastingDamageOf(run.details, this.#system.code),
         where: violation.where,
@@ -268,8 +268,8 @@ export class CandidateRunner {
   }
 
   /**
-   * A candidate's finding must cover the original, so that accepting the shrunk failure waives the original too. It must also
-   * leave the same clients served, or one client that is stuck would shrink to a system that serves nobody.
+   * A candidate's finding must cover the original, so that accepting the shrunk failure waives the original too. It
+   * must also leave the same clients served, or one client that is stuck would shrink to a system that serves nobody.
    */
   #findCovering({ findings }: RunResult): Finding | undefined {
     const { served } = this.#found;
@@ -310,7 +310,7 @@ export class CandidateRunner {
   /** Returns the finding keys of the case when it runs without faults and operations. Empty if that run passes. */
   #faultFreeKeys(given: Case, cluster: string): readonly FindingKey[] {
     return getOrCreate(this.#faultFree, cluster, () => {
-      const run = this.#runWith(withoutSteps(given), (options) => runUnrecorded(options, undefined));
+      const run = this.#runWith(withoutActions(given), (options) => runUnrecorded(options, undefined));
       return typeof run === 'string' ? [] : keysOf(run.result);
     });
   }
@@ -353,7 +353,7 @@ export class CandidateRunner {
 }
 
 /** No faults, no operations, and the default for every decision. The run sends only the final probe messages. */
-function withoutSteps(recorded: Case): Case {
+function withoutActions(recorded: Case): Case {
   return { ...recorded, seed: undefined, pins: [], operations: [], faults: [], healAtUs: 0 };
 }
 

@@ -5,7 +5,7 @@ import { maskedEntries } from '../../../explain/trace/masked-trace.ts';
 import { summaryOf } from '../../../explain/trace/traffic/summary.ts';
 import type { NameOf } from '../../../run/index.ts';
 import { nodeNamerOf } from '../../../run/index.ts';
-import { formatDuration, nameOfStep } from '../../../scenario/index.ts';
+import { formatDuration, nameOfFault } from '../../../scenario/index.ts';
 import type { TraceEntry } from '../../../simulator/index.ts';
 import { isTcpPacket } from '../../../simulator/network/tcp-packet.ts';
 import {
@@ -25,7 +25,7 @@ import { type CaseElement, elementOf, operationName } from './elements.ts';
 export function describeElements(run: RecordedRun): (element: CaseElement) => string {
   const { case: recorded, details, trace } = run;
   const ofAdversary = recordedFaultsOf(recorded).filter(isOfAdversary);
-  const lengthsUs = new Map(ofAdversary.map((fault) => [nameOfStep(fault), chosenLengthUs(fault)]));
+  const lengthsUs = new Map(ofAdversary.map((fault) => [nameOfFault(fault), chosenLengthUs(fault)]));
   const entries = maskedEntries(trace.entries, trace.secrets);
   const nodeName = nodeNamerOf(details);
   const { workloadStartUs = 0 } = details.times;

@@ -1,4 +1,6 @@
-/** Every change that shrinking tries is an `Edit`. A pass proposes edits, and one candidate combines several of them. */
+/**
+ * Every change that shrinking tries is an `Edit`. A pass proposes edits, and one candidate combines several of them.
+ */
 
 import { isLength } from '../../../scenario/faults/decisions.ts';
 import {
@@ -46,7 +48,7 @@ export function changeFaults(change: (fault: RecordedFault) => RecordedFault): E
   return (given) => ({ ...given, faults: given.faults.map((each) => (isRecordedFault(each) ? change(each) : each)) });
 }
 
-export function changeOperations(change: (step: RecordedOperation) => RecordedOperation): Edit {
+export function changeOperations(change: (action: RecordedOperation) => RecordedOperation): Edit {
   return (given) => ({
     ...given,
     operations: given.operations.map((each) => (isRecordedOperation(each) ? change(each) : each)),

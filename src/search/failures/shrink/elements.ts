@@ -2,7 +2,7 @@
  * Divides a recorded case into elements: faults with their choices, operations of clients, and decisions about packets,
  * disks, clocks and random numbers.
  */
-import { type Case, isRecordedOperation, nameOfStep, type RecordedOperation } from '../../../scenario/index.ts';
+import { type Case, isRecordedOperation, nameOfFault, type RecordedOperation } from '../../../scenario/index.ts';
 import { type Decision, idOf, type PacketDecision, packetName } from '../../../simulator/random/index.ts';
 import { recordedOperationsOf } from './edit.ts';
 
@@ -71,9 +71,9 @@ export function elementsOf(given: Case): readonly CaseElement[] {
   const add = (element: CaseElement) => {
     if (!elements.has(element.name)) elements.set(element.name, element);
   };
-  for (const fault of given.faults) add({ kind: 'fault', category: 'step', name: nameOfStep(fault) });
-  for (const step of recordedOperationsOf(given))
-    add({ kind: 'operation', category: step.operation.kind, name: operationName(step) });
+  for (const fault of given.faults) add({ kind: 'fault', category: 'action', name: nameOfFault(fault) });
+  for (const action of recordedOperationsOf(given))
+    add({ kind: 'operation', category: action.operation.kind, name: operationName(action) });
   for (const { decision } of given.pins) add(elementOf(decision));
   if (given.seed !== undefined) add(exactTiming);
   return [...elements.values()];
@@ -83,8 +83,10 @@ export function withoutElements(given: Case, removed: ReadonlySet<string>): Case
   return {
     ...given,
     seed: removed.has(exactTiming.name) ? undefined : given.seed,
-    faults: given.faults.filter((fault) => !removed.has(nameOfStep(fault))),
-    operations: given.operations.filter((step) => !(isRecordedOperation(step) && removed.has(operationName(step)))),
+    faults: given.faults.filter((fault) => !removed.has(nameOfFault(fault))),
+    operations: given.operations.filter(
+      (action) => !(isRecordedOperation(action) && removed.has(operationName(action))),
+    ),
     pins: given.pins.filter(({ decision }) => !removed.has(elementOf(decision).name)),
   };
 }

@@ -1,6 +1,7 @@
 /**
- * The first step of shrinking: the failed test without the other tests of its run, or with fewer of them. The result keeps
- * its seed and its scripts, so it takes the place of the original run, from which `tutti keep` derives its variations.
+ * The first stage of shrinking: the failed test without the other tests of its run, or with fewer of them. The result
+ * keeps its seed and its scripts, so it takes the place of the original run, from which `tutti keep` derives its
+ * variations.
  */
 
 import { assert } from '../../../base/assert.ts';

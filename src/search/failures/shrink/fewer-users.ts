@@ -1,5 +1,5 @@
 /**
- * Reduces the number of virtual users. This is the first shrinking step, because the cost of every later run is
+ * Reduces the number of virtual users. This is the first stage of shrinking, because the cost of every later run is
  * proportional to that number. It doubles the number from the minimum until the run fails, and then bisects. The result
  * often points to the cause: for example, 101 users if the system has a batch size of 100.
  */

@@ -47,8 +47,8 @@ export function shrink(system: PreparedScenario, failure: Failure, settings: Shr
 export type ShrinkResult = Pick<ExplainedFailure, 'failure'> & Partial<ExplainedFailure>;
 
 /**
- * Like `shrink`, but also returns a report from the trace of the last candidate. `describeFailures` adds states and source
- * lines. Undefined if no run failed in the same way.
+ * Like `shrink`, but also returns a report from the trace of the last candidate. `describeFailures` adds states and
+ * source lines. Undefined if no run failed in the same way.
  */
 export function shrinkAndExplain(
   system: PreparedScenario,
@@ -83,12 +83,15 @@ function shrinkRun(system: PreparedScenario, stored: Failure, settings: ShrinkSe
   return results.final();
 }
 
-/** The time limit of a handler while a failure with an endless handler is shrunk. Each of its candidates takes this long. */
+/**
+ * The time limit of a handler while a failure with an endless handler is shrunk. Each of its candidates takes this
+ * long.
+ */
 const shortHandlerMs = 400;
 
 /**
  * Finds the first run, with as few tests and clients as possible. Returns undefined if the failure does not occur, and
- * no shrinker if it does not occur with recorded steps.
+ * no shrinker if it does not occur with recorded actions.
  */
 function start(
   system: PreparedScenario,

@@ -5,7 +5,7 @@
 import { makeMessage } from '../../../contract/index.ts';
 import { unusualCharacters } from '../../../run/workload/body.ts';
 import { lengthOf, withLength } from '../../../scenario/faults/action.ts';
-import { formatDuration, nameOfStep, type RecordedFault, type RecordedOperation } from '../../../scenario/index.ts';
+import { formatDuration, nameOfFault, type RecordedFault, type RecordedOperation } from '../../../scenario/index.ts';
 import { exactly } from '../../../scenario/values/units.ts';
 import type { FailingRun } from './candidate-runner.ts';
 import {
@@ -64,15 +64,15 @@ function prefixOf(body: string, bytes: number): string {
 }
 
 function changedBodies(run: FailingRun, change: (body: string) => string): Edit | undefined {
-  const withBody = (step: RecordedOperation) => {
-    const { operation } = step;
-    if (operation.kind !== 'broadcast') return step;
+  const withBody = (action: RecordedOperation) => {
+    const { operation } = action;
+    if (operation.kind !== 'broadcast') return action;
     const { id, bytes } = operation.message;
     const body = new TextDecoder().decode(bytes.subarray(id.length + 1));
     const changed = change(body);
-    return changed === body ? step : { ...step, operation: { ...operation, message: makeMessage(id, changed) } };
+    return changed === body ? action : { ...action, operation: { ...operation, message: makeMessage(id, changed) } };
   };
-  return recordedOperationsOf(run.case).some((step) => withBody(step) !== step)
+  return recordedOperationsOf(run.case).some((action) => withBody(action) !== action)
     ? changeOperations(withBody)
     : undefined;
 }
@@ -80,7 +80,7 @@ function changedBodies(run: FailingRun, change: (body: string) => string): Edit 
 /** Shortens every idle period, in which no operation happens and no fault begins or ends, to at most `maxGapUs`. */
 function shorterGaps({ case: best, timesUs }: FailingRun, maxGapUs: number): Edit | undefined {
   const spanOf = (fault: RecordedFault) => {
-    const fromUs = timesUs.get(nameOfStep(fault)) ?? 0;
+    const fromUs = timesUs.get(nameOfFault(fault)) ?? 0;
     return { fromUs, untilUs: fromUs + (chosenLengthUs(fault) ?? lengthOf(fault)?.min ?? 0) };
   };
   const { healAtUs = 0 } = best;
@@ -96,7 +96,7 @@ function shorterGaps({ case: best, timesUs }: FailingRun, maxGapUs: number): Edi
     .filter(({ us }) => us > 0);
   if (cuts.length === 0) return undefined;
   const moved = (atUs: number) => cuts.reduce((rest, { untilUs, us }) => (untilUs <= atUs ? rest - us : rest), atUs);
-  const moveOperations = changeOperations((step) => ({ ...step, atUs: moved(step.atUs) }));
+  const moveOperations = changeOperations((action) => ({ ...action, atUs: moved(action.atUs) }));
   const moveFaults = changeFaults((fault) => {
     const { fromUs, untilUs } = spanOf(fault);
     const lengthUs = moved(untilUs) - moved(fromUs);

@@ -1,8 +1,8 @@
 /**
  * Chooses the items to remove next, so that each candidate has the greatest expected gain. This is probabilistic delta
  * debugging (Wang et al., "Probabilistic Delta Debugging", ESEC/FSE 2021, section 3), with a prior and a weight for
- * each item. The gain is the logarithm of the factor by which a run shrinks. So the first candidates keep only a few items,
- * which makes them short.
+ * each item. The gain is the logarithm of the factor by which a run shrinks. So the first candidates keep only a few
+ * items, which makes them short.
  */
 import { assert, defined } from '../../../base/assert.ts';
 

@@ -7,7 +7,7 @@
 import { defined } from '../../../base/assert.ts';
 import { groupBy } from '../../../base/lists.ts';
 import { isAboutStuckRun, nodeNamerOf } from '../../../run/index.ts';
-import { nameOfStep, type RecordedFault, targetsOf } from '../../../scenario/index.ts';
+import { nameOfFault, type RecordedFault, targetsOf } from '../../../scenario/index.ts';
 import { isObservation } from '../../../simulator/index.ts';
 import { type Decision, idOf, isPattern, patternOf } from '../../../simulator/random/index.ts';
 import type { FailingRun } from './candidate-runner.ts';
@@ -70,7 +70,7 @@ export function removal(run: FailingRun, removed: ReadonlySet<string>): Edit {
 }
 
 function timeOfFault({ timesUs }: FailingRun, fault: RecordedFault): number {
-  return defined(timesUs.get(nameOfStep(fault)), 'the time of a fault');
+  return defined(timesUs.get(nameOfFault(fault)), 'the time of a fault');
 }
 
 /** Decisions are removed by category, e.g. all packet losses at once, and one by one only if the category is needed. */

@@ -16,7 +16,7 @@ import { describeElements } from './describe-elements.ts';
 import { type CaseElement, elementsOf, exactTiming, isChoice } from './elements.ts';
 import type { Shrinker } from './shrinker.ts';
 
-/** A saved case lists at most this many steps and pins, or as many as the given case. Each takes about 200 bytes. */
+/** A saved case lists at most this many actions and pins, or as many as the given case. Each takes about 200 bytes. */
 export const maxListed = 1_000;
 
 /** The smallest failure so far. */

@@ -3,7 +3,7 @@
  * them often loses the failure. The walk therefore also moves to attacks of the same size, and to other latencies.
  */
 
-import { type Case, type FaultStep, nameOfStep } from '../../../scenario/index.ts';
+import { type Case, nameOfFault, type ScheduledFault } from '../../../scenario/index.ts';
 import { faultName, RandomStream } from '../../../simulator/random/index.ts';
 import { attackEditsOf, timedFaultsOf } from './attack-edits.ts';
 import type { CandidateRunner, FailingRun, RunWithViolation } from './candidate-runner.ts';
@@ -29,7 +29,7 @@ const shareToRecord = 0.8;
 /** Yields failing cases with ever shorter attacks. `rules` are the faults that the adversary was allowed. */
 export function* shorterAttacks(
   first: FailingRun,
-  rules: readonly FaultStep[],
+  rules: readonly ScheduledFault[],
   runner: CandidateRunner,
 ): Generator<Case> {
   if (!recordedFaultsOf(first.case).some(isOfAdversary)) return;
@@ -44,7 +44,7 @@ export function* shorterAttacks(
   if (skipped !== undefined) yield skipped;
 }
 
-function* walk(first: FailingRun, rules: readonly FaultStep[], runner: CandidateRunner): Generator<Case> {
+function* walk(first: FailingRun, rules: readonly ScheduledFault[], runner: CandidateRunner): Generator<Case> {
   const random = RandomStream.ofSeed(first.result.digest);
   const nodes = first.details.nodeNames.filter((name) => name !== undefined);
   // A run with a seed is cheaper than one with pins.
@@ -100,7 +100,7 @@ function attackOf(planned: Case, { violation, details }: RunWithViolation): Fail
   const injected = new Set(injectedFaults.map(({ fault }) => faultName(fault)));
   const performed = {
     ...planned,
-    faults: planned.faults.filter((step) => injected.has(nameOfStep(step))),
+    faults: planned.faults.filter((action) => injected.has(nameOfFault(action))),
     operations: recordedOperationsOf(planned).filter(({ atUs }) => (times.workloadStartUs ?? 0) + atUs <= virtualUs),
   };
   return { case: performed, faults: timedFaultsOf(performed).length, findingUs: violation.atUs };

@@ -1,7 +1,7 @@
 /**
- * The first step of shrinking a long workload: bisects its number of messages. A file cannot list them all, so the later
- * passes have no result for a failure that needs the first 3,000. The result keeps its seed, and takes the place of the
- * original run.
+ * The first stage of shrinking a long workload: bisects its number of messages. A file cannot list them all, so the
+ * later passes have no result for a failure that needs the first 3,000. The result keeps its seed, and takes the place
+ * of the original run.
  */
 
 import type { PreparedScenario } from '../../load/prepare.ts';
@@ -9,7 +9,9 @@ import { type Failure, failureOfRun } from '../failure.ts';
 import type { CandidateRunner } from './candidate-runner.ts';
 import { maxListed } from './results.ts';
 
-/** Each candidate costs nearly a whole run, so the bisection ends when less than this share of the messages is in doubt. */
+/**
+ * Each candidate costs nearly a whole run, so the bisection ends when less than this share of the messages is in doubt.
+ */
 const precision = 1 / 16;
 
 /** The later passes get the rest of the budget. */

@@ -1,6 +1,6 @@
 /**
- * The shrinker's main loop. Each pass proposes edits of the simplest failing case, and each candidate combines the edits
- * with the greatest expected gain. If a candidate no longer fails, its edits are less likely to be chosen again.
+ * The shrinker's main loop. Each pass proposes edits of the simplest failing case, and each candidate combines the
+ * edits with the greatest expected gain. If a candidate no longer fails, its edits are less likely to be chosen again.
  */
 import { isDeepStrictEqual } from 'node:util';
 import { assert } from '../../../base/assert.ts';
@@ -179,7 +179,8 @@ export class Shrinker {
   }
 
   /**
-   * Tries to remove each element alone. Earlier candidates used a larger run, so they do not prove that it is still needed.
+   * Tries to remove each element alone. Earlier candidates used a larger run, so they do not prove that it is still
+   * needed.
    */
   #removeOneElement(): boolean {
     return this.#best.elements.some(({ name }) => this.consider(this.#runner.reproduce(this.#without(name))));

@@ -13,7 +13,7 @@ import { EventNames } from '../../../run/nemesis/triggers.ts';
 import { isLength } from '../../../scenario/faults/decisions.ts';
 import {
   type FaultChoice,
-  nameOfStep,
+  nameOfFault,
   originOf,
   type RecordedFault,
   type RecordedOperation,
@@ -41,7 +41,7 @@ export const simplifyDetails: Pass = (run) => [
   ...defaultDecisions(run),
   ...mergedDecisions(run),
   ...changedOperations(run, 'empty messages', withEmptyMessage),
-  ...changedOperations(run, 'round times', (step) => ({ ...step, atUs: Math.floor(step.atUs / 1_000) * 1_000 })),
+  ...changedOperations(run, 'round times', (action) => ({ ...action, atUs: Math.floor(action.atUs / 1_000) * 1_000 })),
   ...healAfterLastElement(run),
   ...run.details.injectedFaults.flatMap((each) => faultAfterEvent(run, each)),
 ];
@@ -51,7 +51,7 @@ function detail(name: string, edit: Edit): Proposal {
 }
 
 function changeFault(name: string, change: (fault: RecordedFault) => RecordedFault): Edit {
-  return changeFaults((fault) => (nameOfStep(fault) === name ? change(fault) : fault));
+  return changeFaults((fault) => (nameOfFault(fault) === name ? change(fault) : fault));
 }
 
 /**
@@ -59,7 +59,7 @@ function changeFault(name: string, change: (fault: RecordedFault) => RecordedFau
  * length, and loses some of its nodes.
  */
 function defaultChoices(fault: RecordedFault): readonly Proposal[] {
-  const name = nameOfStep(fault);
+  const name = nameOfFault(fault);
   const mustStay = (choice: FaultChoice) => (isOfAdversary(fault) ? isLength(choice) : choice.what === 'target');
   const without = (removed: FaultChoice) =>
     changeFault(name, (each) => {
@@ -105,9 +105,9 @@ function mergedDecisions({ case: { pins } }: FailingRun): readonly Proposal[] {
 function changedOperations(
   run: FailingRun,
   name: string,
-  change: (step: RecordedOperation) => RecordedOperation,
+  change: (action: RecordedOperation) => RecordedOperation,
 ): readonly Proposal[] {
-  const hasEffect = recordedOperationsOf(run.case).some((step) => !isDeepStrictEqual(change(step), step));
+  const hasEffect = recordedOperationsOf(run.case).some((action) => !isDeepStrictEqual(change(action), action));
   return hasEffect ? [detail(name, changeOperations(change))] : [];
 }
 
@@ -127,9 +127,9 @@ function healAfterLastElement({ case: best, timesUs }: FailingRun): readonly Pro
  * changes that shift times.
  */
 function faultAfterEvent({ trace: { entries }, details }: FailingRun, injected: InjectedFault): readonly Proposal[] {
-  const { step, fault, when, atUs, after, until } = injected;
+  const { action, fault, when, atUs, after, until } = injected;
   // The adversary's faults keep their times, because one ends exactly when the next begins.
-  if ('after' in when || originOf(step.timing) === 'adversary') return [];
+  if ('after' in when || originOf(action.timing) === 'adversary') return [];
   const nodes = new Set(entries.flatMap(({ event, node }) => (event > after && event <= until ? node : [])));
   const cause = entries.findLastIndex(({ event, node }) => event <= after && node !== 0 && nodes.has(node));
   if (cause < 0) return [];

@@ -1,4 +1,4 @@
-/** The pass that reduces all but the steps: fewer clients, rooms and servers, and default values. */
+/** The pass that reduces all but the actions: fewer clients, rooms and servers, and default values. */
 
 import { nodesOf, type System, scenarioOfRun, topologyOf } from '../../../run/index.ts';
 import type { Case } from '../../../scenario/index.ts';
@@ -10,7 +10,7 @@ import type { Pass } from './pass.ts';
 import { differing, sizesOf, withAtMost, withFirstClients, withOnlyRooms, withTierOfAtMost } from './sizes.ts';
 
 /**
- * The prior probabilities that the failure needs a given part of the cluster (`partPrior`), or a value that no step
+ * The prior probabilities that the failure needs a given part of the cluster (`partPrior`), or a value that no action
  * refers to (`valuePrior`).
  */
 const partPrior = 0.3;

@@ -1,11 +1,11 @@
 /**
- * The first step of shrinking a large world: removes faults from its script, and then bisects its count. The later passes
- * remove few elements in each run, so they cannot find a limit of 250 members or messages. The result keeps its script
- * and its seed, so it takes the place of the original run, from which `tutti keep` derives its variations.
+ * The first stage of shrinking a large world: removes faults from its script, and then bisects its count. The later
+ * passes remove few elements in each run, so they cannot find a limit of 250 members or messages. The result keeps its
+ * script and its seed, so it takes the place of the original run, from which `tutti keep` derives its variations.
  */
 
 import { isDeepStrictEqual } from 'node:util';
-import { type Case, faultsOf, nameOfStep, withOnlyFaults } from '../../../scenario/index.ts';
+import { type Case, faultsOf, nameOfFault, withOnlyFaults } from '../../../scenario/index.ts';
 import { chaosOf } from '../../load/generated.ts';
 import type { PreparedScenario } from '../../load/prepare.ts';
 import { parseLargeSeed } from '../../plan/index.ts';
@@ -69,7 +69,7 @@ class FailingWorld {
   removeFaults(): void {
     const withQuietLinks = withoutPacketFaults(this.failure.case);
     if (!isDeepStrictEqual(withQuietLinks, this.failure.case)) this.#adoptIfFailing(withQuietLinks, this.count);
-    for (const removed of faultsOf(this.failure.case).map(nameOfStep)) {
+    for (const removed of faultsOf(this.failure.case).map(nameOfFault)) {
       const smaller = withOnlyFaults(this.failure.case, (name) => name !== removed);
       this.#adoptIfFailing(smaller, this.count);
     }

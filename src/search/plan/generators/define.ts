@@ -76,13 +76,13 @@ export interface Cause<Name extends string = string> extends PlanGenerator<Name>
    * follows.
    */
   lengthUs(parameters: Parameters): number;
-  /** Adds steps at the start of the test, which create the state that `expose` needs. */
+  /** Adds actions at the start of the test, which create the state that `expose` needs. */
   prepare?(context: Context): void;
   /** Starts the condition or event at the script's current time, without advancing that time. */
   begin(context: Context, subject: Subject, lengthUs: number): void;
   /**
-   * Adds steps that reveal damage which a cache or a healthy leader would hide, for example a restart. They run at the
-   * end of the test, after its faults have ended.
+   * Adds actions that reveal damage which a cache or a healthy leader would hide, for example a restart. They run at
+   * the end of the test, after its faults have ended.
    */
   expose?(context: Context, subject: Subject): void;
 }

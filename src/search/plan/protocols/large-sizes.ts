@@ -16,7 +16,7 @@ export interface Rung {
 }
 
 /** Steps of about four, each just above limits such as 16, 64, 256 and 1,024. */
-const steps = [5, 18, 70, 280, 1_100, 4_500, 18_000, 70_000, 280_000, 1_100_000, 4_500_000];
+const rungs = [5, 18, 70, 280, 1_100, 4_500, 18_000, 70_000, 280_000, 1_100_000, 4_500_000];
 
 interface Ladder {
   /** The first two rungs always run, so a size whose cost may be quadratic starts low. */
@@ -72,7 +72,7 @@ const ladders: Readonly<Record<LargeSize, Ladder>> = {
 export function rungsOf(size: LargeSize, input: ChaosInput): readonly Rung[] {
   const { first, last, limitOf } = ladders[size];
   const top = Math.min(last, limitOf?.(input) ?? unlimited);
-  const counts = [...steps.filter((count) => first <= count && count < top), top];
+  const counts = [...rungs.filter((count) => first <= count && count < top), top];
   return top < 1 ? [] : counts.map((count) => ({ size, count }));
 }
 

@@ -14,7 +14,7 @@ import { type Drawn, roundedUs, withDrawn } from '../drawn.ts';
 import { type ChaosInput, isEmptied, scenarioIfFitting } from '../input.ts';
 import { isAllowed } from '../model.ts';
 import type { Script, Sender } from '../script.ts';
-import { withTest } from '../script-steps.ts';
+import { withTest } from '../script-phases.ts';
 import { largeScriptOf } from './large-script.ts';
 import { describeRung, type LargeSeed, type Rung, seedOfRung } from './large-sizes.ts';
 import type { ProtocolProfile } from './profile.ts';

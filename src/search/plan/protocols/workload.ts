@@ -96,7 +96,7 @@ export function drawOperations(
   }
   return timed
     .sort((one, other) => one.atUs - other.atUs)
-    .map((step) => ({ ...step, atUs: 1_000 * Math.floor(step.atUs / 1_000) }));
+    .map((action) => ({ ...action, atUs: 1_000 * Math.floor(action.atUs / 1_000) }));
 }
 
 /** The adversary gets commands for this many nodes of a group, and this many draws of a command with arguments. */

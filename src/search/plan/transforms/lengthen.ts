@@ -7,12 +7,12 @@ import { lengthOf } from '../../../scenario/faults/action.ts';
 import { isLength } from '../../../scenario/faults/decisions.ts';
 import {
   type Case,
-  type FaultStep,
   isRecordedFault,
   isRepeated,
   mapFaults,
   type PhasePlan,
   type PlannedOperation,
+  type ScheduledFault,
   type TestPlan,
   type Timing,
 } from '../../../scenario/index.ts';
@@ -42,7 +42,10 @@ export function lengthen(given: Case, factor: number, stream: Stream): Case {
 
 /** Lets each power loss take all unsynced data, because a random part hides how much was at risk. */
 export function withFullPowerLosses(given: Case): Case {
-  return { ...given, ...mapFaults(given, (step) => (step.verb === 'power-loss' ? { ...step, loses: 'all' } : step)) };
+  return {
+    ...given,
+    ...mapFaults(given, (action) => (action.verb === 'power-loss' ? { ...action, loses: 'all' } : action)),
+  };
 }
 
 function leadUsOf({ count, everyUs }: Stream): number {
@@ -62,19 +65,21 @@ function ofTest({ name, phases }: TestPlan, stream: Stream): TestPlan {
   const later = phases.map((phase) => ({
     ...phase,
     operations: [...phase.operations, ...duringLongestOf(phase.faults, stream)],
-    faults: phase.faults.map((step) => (step.through === undefined ? step : { ...step, through: step.through + 1 })),
+    faults: phase.faults.map((action) =>
+      action.through === undefined ? action : { ...action, through: action.through + 1 },
+    ),
   }));
   return { name, phases: [lead, ...later] };
 }
 
-/** Delays the steps outside tests, so that the stream ends when the first fault begins. */
+/** Delays the actions outside tests, so that the stream ends when the first fault begins. */
 function withStream(given: Case, stream: Stream): Case {
   if (given.faults.length === 0) return { ...given, operations: [...given.operations, loadOf(stream, 0, stream)] };
   const { workload, healAtUs } = given;
   const leadUs = leadUsOf(stream);
-  const firstUs = given.faults.reduce((first, step) => Math.min(first, startOf(step)), duration.max);
-  const faults = given.faults.map((step) =>
-    step.isInStartup ? step : { ...step, timing: delayed(step.timing, leadUs) },
+  const firstUs = given.faults.reduce((first, action) => Math.min(first, startOf(action)), duration.max);
+  const faults = given.faults.map((action) =>
+    action.isInStartup ? action : { ...action, timing: delayed(action.timing, leadUs) },
   );
   // Generated messages keep their start. They need longer gaps, or they would end before the faults.
   const furtherGapUs = Math.ceil(leadUs / Math.max(1, workload.broadcasts));
@@ -83,7 +88,7 @@ function withStream(given: Case, stream: Stream): Case {
     ...given,
     workload: { ...workload, everyUs },
     operations: [
-      ...given.operations.map((step) => ({ ...step, atUs: step.atUs + leadUs })),
+      ...given.operations.map((action) => ({ ...action, atUs: action.atUs + leadUs })),
       loadOf(stream, firstUs, stream),
       ...duringLongestOf(faults, stream),
     ],
@@ -108,7 +113,7 @@ function delayed(timing: Timing, delayUs: number): Timing {
 }
 
 /** The part of the stream that is sent while the longest of these faults lasts. */
-function duringLongestOf(faults: readonly FaultStep[], stream: Stream): readonly PlannedOperation[] {
+function duringLongestOf(faults: readonly ScheduledFault[], stream: Stream): readonly PlannedOperation[] {
   const [longest] = faults.toSorted((one, other) => lengthUsOf(other) - lengthUsOf(one));
   if (longest === undefined) return [];
   const lengthUs = lengthUsOf(longest);
@@ -118,8 +123,8 @@ function duringLongestOf(faults: readonly FaultStep[], stream: Stream): readonly
 }
 
 /** 0 for a rule that repeats, because the times of its faults are not known before the run. */
-function lengthUsOf(step: FaultStep): number {
-  const recorded = isRecordedFault(step) ? step.timing.choices.find(isLength) : undefined;
+function lengthUsOf(action: ScheduledFault): number {
+  const recorded = isRecordedFault(action) ? action.timing.choices.find(isLength) : undefined;
   if (recorded !== undefined) return Number(recorded.value);
-  return isRepeated(step.timing) || step.isInStartup ? 0 : (lengthOf(step)?.max ?? 0);
+  return isRepeated(action.timing) || action.isInStartup ? 0 : (lengthOf(action)?.max ?? 0);
 }

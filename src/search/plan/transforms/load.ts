@@ -1,7 +1,7 @@
 /** Messages that a variation adds to a case. They are a load, so the system may refuse them. */
 
 import type { ScriptPlace } from '../../../run/workload/scripted.ts';
-import type { Case, OperationStep, PlannedOperation } from '../../../scenario/index.ts';
+import type { Case, PlannedOperation, ScheduledOperation } from '../../../scenario/index.ts';
 import { withMessageNumbers } from '../../../scenario/message-numbers.ts';
 import { fraction } from '../../../scenario/values/units.ts';
 import { isSamePlace } from './at-each-step.ts';
@@ -42,9 +42,9 @@ export function withBurst(given: Case, place: ScriptPlace | undefined, burst: re
   return withAnyRejections(withMessageNumbers({ ...given, workload, deadlines, operations, tests }));
 }
 
-function asLoad<Step extends OperationStep>(step: Step): Step {
-  const { operation } = step;
-  return operation.kind === 'broadcast' ? { ...step, operation: { ...operation, isUnderLoad: true } } : step;
+function asLoad<Action extends ScheduledOperation>(action: Action): Action {
+  const { operation } = action;
+  return operation.kind === 'broadcast' ? { ...action, operation: { ...operation, isUnderLoad: true } } : action;
 }
 
 /** Lifts the limit on rejected messages, which holds only for the load that the scenario states. */

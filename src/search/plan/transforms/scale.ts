@@ -6,15 +6,15 @@ import { isLength } from '../../../scenario/faults/decisions.ts';
 import { maxHoldUs } from '../../../scenario/faults/kinds/hold.ts';
 import {
   type Case,
-  type FaultStep,
   faultsOf,
   isRecordedOperation,
   mapFaults,
-  type OperationStep,
   operationsOf,
   type PhasePlan,
   type PlannedOperation,
   type RecordedOperation,
+  type ScheduledFault,
+  type ScheduledOperation,
   type Timing,
 } from '../../../scenario/index.ts';
 import { withMessageNumbers } from '../../../scenario/message-numbers.ts';
@@ -38,7 +38,7 @@ export function scale(given: Case, factor: number, absenceUs: number): Case {
   const later = (atUs: number) => Math.min(atUs * factor, duration.max);
   const longer = (lengthUs: number) => Math.max(lengthUs, Math.min(lengthUs * factor, absenceUs));
   const stretch = { factor, later, longer };
-  const { faults, tests } = mapFaults(given, (step) => scaleFault(step, stretch));
+  const { faults, tests } = mapFaults(given, (action) => scaleFault(action, stretch));
   const scalePhase = (phase: PhasePlan): PhasePlan => ({
     ...phase,
     lastsUs: longer(phase.lastsUs),
@@ -58,7 +58,7 @@ export function scale(given: Case, factor: number, absenceUs: number): Case {
     },
     operations: [
       ...recorded.operations,
-      ...given.operations.flatMap((step) => (isRecordedOperation(step) ? [] : scalePlanned(step, stretch))),
+      ...given.operations.flatMap((action) => (isRecordedOperation(action) ? [] : scalePlanned(action, stretch))),
     ],
     faults,
     tests: tests.map(({ name, phases }) => ({ name, phases: phases.map(scalePhase) })),
@@ -76,7 +76,9 @@ export function maxFactorOf(given: Case, absenceUs: number): number {
   const gapsUs = [given, ...given.tests.flatMap(({ phases }) => phases)].flatMap((part) => {
     // A stream of messages keeps its rate, so it fills the time between two faults.
     const ofFaults = hasStream ? [] : part.faults.map(startOf);
-    const ofOperations = part.operations.flatMap((step) => (hasStream && isRecordedOperation(step) ? [] : step.atUs));
+    const ofOperations = part.operations.flatMap((action) =>
+      hasStream && isRecordedOperation(action) ? [] : action.atUs,
+    );
     const startsUs = [...ofOperations, ...ofFaults].sort((one, other) => one - other);
     return startsUs.map((atUs, index) => atUs - (startsUs[index - 1] ?? 0));
   });
@@ -85,19 +87,19 @@ export function maxFactorOf(given: Case, absenceUs: number): number {
 }
 
 /** The earliest time of the fault, from the start of its phase or of the workload. */
-export function startOf({ timing }: FaultStep): number {
+export function startOf({ timing }: ScheduledFault): number {
   if (timing.kind === 'adversary') return 0;
   if (timing.kind === 'recorded') return 'atUs' in timing.when ? timing.when.atUs : 0;
   return timing.kind === 'at' ? timing.atUs : (timing.fromUs ?? 0);
 }
 
-function scaleFault(step: FaultStep, { factor, later, longer: unbounded }: Stretch): FaultStep {
-  const longer = step.verb === 'hold' ? (us: number) => Math.min(unbounded(us), maxHoldUs) : unbounded;
+function scaleFault(action: ScheduledFault, { factor, later, longer: unbounded }: Stretch): ScheduledFault {
+  const longer = action.verb === 'hold' ? (us: number) => Math.min(unbounded(us), maxHoldUs) : unbounded;
   return {
-    ...withLength(step, ({ min, max }) => ({ min: longer(min), max: longer(max) })),
-    timing: scaleTiming(step.timing, { factor, later, longer }),
+    ...withLength(action, ({ min, max }) => ({ min: longer(min), max: longer(max) })),
+    timing: scaleTiming(action.timing, { factor, later, longer }),
     // The delay after a trigger is aimed at a single message, so it stays.
-    ...(step.timing.kind !== 'after' && step.trips && { trips: step.trips * factor }),
+    ...(action.timing.kind !== 'after' && action.trips && { trips: action.trips * factor }),
   };
 }
 
@@ -128,7 +130,7 @@ function scalePlanned(planned: PlannedOperation, { factor, later }: Stretch): Pl
   if (operation.kind !== 'broadcast' || operation.count === undefined) return moved;
   const count = operation.count * factor;
   if (count === operation.count || count * (operation.sizeBytes ?? 0) > maxBytesOfSeries) return moved;
-  // The longer series needs new numbers, because the numbers after its own belong to the next step.
+  // The longer series needs new numbers, because the numbers after its own belong to the next action.
   const { number, ...unnumbered } = operation;
   return { ...moved, operation: { ...unnumbered, count } };
 }
@@ -136,17 +138,17 @@ function scalePlanned(planned: PlannedOperation, { factor, later }: Stretch): Pl
 /** Repeats each message until the next operation, so its sender is still in the room. A repetition has a new number. */
 function scaleRecorded(given: Case, { factor, later }: Stretch): Pick<Case, 'operations' | 'lastMessageNumber'> {
   const { healAtUs } = given;
-  const steps = given.operations.filter(isRecordedOperation);
+  const actions = given.operations.filter(isRecordedOperation);
   let { lastMessageNumber } = given;
-  const operations = steps.flatMap((step, index) => {
-    const moved = { ...step, atUs: later(step.atUs) };
-    if (!isRecordedMessage(step)) return moved;
-    const gapUs = Math.max(0, (steps[index + 1]?.atUs ?? healAtUs ?? step.atUs) - step.atUs);
-    const body = bodyOf(step.operation.message);
+  const operations = actions.flatMap((action, index) => {
+    const moved = { ...action, atUs: later(action.atUs) };
+    if (!isRecordedMessage(action)) return moved;
+    const gapUs = Math.max(0, (actions[index + 1]?.atUs ?? healAtUs ?? action.atUs) - action.atUs);
+    const body = bodyOf(action.operation.message);
     const repetitions = Array.from({ length: factor - 1 }, (_, nth) => ({
-      ...step,
+      ...action,
       atUs: moved.atUs + (nth + 1) * gapUs,
-      operation: { ...step.operation, message: makeMessage(`${step.node}-${++lastMessageNumber}`, body) },
+      operation: { ...action.operation, message: makeMessage(`${action.node}-${++lastMessageNumber}`, body) },
     }));
     return [moved, ...repetitions];
   });
@@ -168,14 +170,14 @@ export function scaleSizes(given: Case, factor: number, maxBytes: number): Case 
     if (operation.kind !== 'broadcast' || operation.sizeBytes === undefined) return planned;
     return { ...planned, operation: { ...operation, sizeBytes: larger(operation.sizeBytes, operation.count ?? 1) } };
   };
-  const growRecorded = (step: RecordedOperation): RecordedOperation => {
-    if (!isRecordedMessage(step)) return step;
-    const { message } = step.operation;
-    const bytes = sizeOf(step);
+  const growRecorded = (action: RecordedOperation): RecordedOperation => {
+    if (!isRecordedMessage(action)) return action;
+    const { message } = action.operation;
+    const bytes = sizeOf(action);
     const times = bytes === 0 ? 1 : Math.floor(larger(bytes, operations.length) / bytes);
     return {
-      ...step,
-      operation: { ...step.operation, message: makeMessage(message.id, bodyOf(message).repeat(times)) },
+      ...action,
+      operation: { ...action.operation, message: makeMessage(message.id, bodyOf(message).repeat(times)) },
     };
   };
   const { min, max } = workload.sizeBytes;
@@ -185,7 +187,7 @@ export function scaleSizes(given: Case, factor: number, maxBytes: number): Case 
       ...workload,
       sizeBytes: { min, max: workload.broadcasts > 0 ? larger(max, workload.broadcasts) : max },
     },
-    operations: operations.map((step) => (isRecordedOperation(step) ? growRecorded(step) : growPlanned(step))),
+    operations: operations.map((action) => (isRecordedOperation(action) ? growRecorded(action) : growPlanned(action))),
     tests: tests.map(({ name, phases }) => ({
       name,
       phases: phases.map((phase) => ({ ...phase, operations: phase.operations.map(growPlanned) })),
@@ -196,10 +198,10 @@ export function scaleSizes(given: Case, factor: number, maxBytes: number): Case 
 /** The size of the largest body that the case generates, or has recorded. */
 export function maxBodyBytesOf(given: Case): number {
   const { broadcasts, sizeBytes } = given.workload;
-  return operationsOf(given).reduce((max, step) => Math.max(max, sizeOf(step)), broadcasts > 0 ? sizeBytes.max : 0);
+  return operationsOf(given).reduce((max, action) => Math.max(max, sizeOf(action)), broadcasts > 0 ? sizeBytes.max : 0);
 }
 
-function sizeOf({ operation }: OperationStep): number {
+function sizeOf({ operation }: ScheduledOperation): number {
   if (operation.kind !== 'broadcast') return 0;
   if (!('message' in operation)) return operation.sizeBytes ?? 0;
   return Math.max(0, operation.message.bytes.length - operation.message.id.length - 1);
@@ -207,8 +209,8 @@ function sizeOf({ operation }: OperationStep): number {
 
 type RecordedMessage = RecordedOperation & { readonly operation: { readonly kind: 'broadcast' } };
 
-function isRecordedMessage(step: OperationStep): step is RecordedMessage {
-  return isRecordedOperation(step) && step.operation.kind === 'broadcast';
+function isRecordedMessage(action: ScheduledOperation): action is RecordedMessage {
+  return isRecordedOperation(action) && action.operation.kind === 'broadcast';
 }
 
 function bodyOf({ id, bytes }: Message): string {

@@ -12,25 +12,25 @@ const all = eventListOf(options, violationAt, {});
 describe('the event list', () => {
   it('has every event, and marks faults and the violation', () => {
     expect(all.nodes.slice(0, 2)).toEqual(['chat1', 'c1']);
-    expect([all.steps[0]?.event, all.steps.at(-1)?.event]).toEqual([1, run(options).events]);
+    expect([all.rows[0]?.event, all.rows.at(-1)?.event]).toEqual([1, run(options).events]);
     expect(all.isCutShort).toBe(false);
-    expect(all.steps.filter(({ mark }) => mark === 'fault').map(({ text }) => text)).toContain('chat1 loses power');
-    expect(all.steps.filter(({ mark }) => mark === 'violation').every(({ event }) => event === violationAt)).toBe(true);
+    expect(all.rows.filter(({ mark }) => mark === 'fault').map(({ text }) => text)).toContain('chat1 loses power');
+    expect(all.rows.filter(({ mark }) => mark === 'violation').every(({ event }) => event === violationAt)).toBe(true);
   });
 
   it('ends after an event, or after a time', () => {
-    expect(eventListOf(options, violationAt, { until: { event: 12 } }).steps.at(-1)?.event).toBe(12);
-    const { steps } = eventListOf(options, violationAt, { until: { atUs: 300_000 } });
-    expect(steps).toEqual(all.steps.filter(({ atUs }) => atUs <= 300_000));
+    expect(eventListOf(options, violationAt, { until: { event: 12 } }).rows.at(-1)?.event).toBe(12);
+    const { rows } = eventListOf(options, violationAt, { until: { atUs: 300_000 } });
+    expect(rows).toEqual(all.rows.filter(({ atUs }) => atUs <= 300_000));
   });
 
   it('follows a node: its events, its faults and its packets', () => {
-    const { steps } = eventListOf(options, violationAt, { follow: 'c2' });
-    expect(steps.every(({ text }) => /\bc2\b|everything is healed/.test(text))).toBe(true);
-    const told = steps.map(({ text }) => text);
+    const { rows } = eventListOf(options, violationAt, { follow: 'c2' });
+    expect(rows.every(({ text }) => /\bc2\b|everything is healed/.test(text))).toBe(true);
+    const told = rows.map(({ text }) => text);
     expect(told).toContain('c2 boots');
     expect(told.some((text) => text.startsWith('chat1 sends') && text.endsWith('to c2'))).toBe(true);
-    expect(eventListOf(options, violationAt, { follow: 'chat1' }).steps.map(({ text }) => text)).toContain(
+    expect(eventListOf(options, violationAt, { follow: 'chat1' }).rows.map(({ text }) => text)).toContain(
       'chat1 loses power',
     );
   });
@@ -41,7 +41,7 @@ describe('the event list', () => {
       inlineScenario(`protocol: chat-server, workload: { broadcasts: 20 }, faults: [${faults}]`),
     );
     const cuts = (follow?: string) =>
-      eventListOf(cut, undefined, { follow }).steps.filter(({ text }) => text.startsWith('links are cut'));
+      eventListOf(cut, undefined, { follow }).rows.filter(({ text }) => text.startsWith('links are cut'));
     const [first] = cuts();
     const [, name = ''] = / to ([a-z]+\d+)\b/.exec(first?.text ?? '') ?? [];
     expect(cuts(name)[0]).toEqual(first);
@@ -56,14 +56,14 @@ describe('the event list', () => {
         `protocol: raft-chat, topology: { replicas: 1, clients: 2 }, workload: { broadcasts: 30 }, ${settings}, ${faults}`,
       ),
     );
-    const restored = eventListOf(compacting, undefined, {}).steps.find(({ text }) => / reports restored /.test(text));
+    const restored = eventListOf(compacting, undefined, {}).rows.find(({ text }) => / reports restored /.test(text));
     const [, room, position] = /restored (\S+) (\d+)/.exec(restored?.text ?? '') ?? [];
-    const { steps } = eventListOf(compacting, undefined, { follow: `${room}#${position}` });
-    expect(steps).toContainEqual(restored);
+    const { rows } = eventListOf(compacting, undefined, { follow: `${room}#${position}` });
+    expect(rows).toContainEqual(restored);
   });
 
   it('follows a message by its message id, in bytes too', () => {
-    const told = eventListOf(options, violationAt, { follow: 'c1-7' }).steps.map(({ text }) => text);
+    const told = eventListOf(options, violationAt, { follow: 'c1-7' }).rows.map(({ text }) => text);
     expect(told[0]).toBe('c1 is asked to broadcast c1-7 in general');
     expect(told).toContain('chat1 reports applied general 5 c1-7');
     expect(told.some((text) => /^chat1 receives changes .* from c1$/.test(text))).toBe(true);
@@ -71,7 +71,7 @@ describe('the event list', () => {
   });
 
   it('follows the message at a position, before and after it got its position', () => {
-    const told = eventListOf(options, violationAt, { follow: 'general#5' }).steps.map(({ text }) => text);
+    const told = eventListOf(options, violationAt, { follow: 'general#5' }).rows.map(({ text }) => text);
     expect(told[0]).toBe('c1 is asked to broadcast c1-7 in general');
     expect(told).toContain('c1 is asked to broadcast c1-13 in general');
     expect(told).toContain('chat1 reports applied general 5 c1-13');
@@ -79,7 +79,7 @@ describe('the event list', () => {
 
   it('is empty for an unknown node or message', () => {
     for (const follow of ['c99', 'c1-2', 'general#200', 'nowhere#1']) {
-      expect(eventListOf(options, violationAt, { follow }).steps).toEqual([]);
+      expect(eventListOf(options, violationAt, { follow }).rows).toEqual([]);
     }
   });
 });

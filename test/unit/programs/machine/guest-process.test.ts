@@ -7,7 +7,7 @@ it('a socket has one waiting read at a time, so a large message does not use up 
   const tasks: ProcessTask[] = [];
   const host = { schedule: (task: ProcessTask) => tasks.push(task), monotonicUs: () => 0, wallClockUs: () => 0 };
   const guest = {
-    step: () => ({ type: 'waiting', deadlineUs: undefined }) as const,
+    runSlice: () => ({ type: 'waiting', deadlineUs: undefined }) as const,
     kill() {},
     activity: () => ({ text: 'waits' }),
     cpuMs: () => 0,

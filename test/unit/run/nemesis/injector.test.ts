@@ -17,7 +17,7 @@ const once = (atUs: number, act: FaultAction): FaultRule => ({
 function inject(simulator: FakeSimulator, ...rules: readonly FaultRule[]) {
   const nemesis = new Nemesis({
     simulator,
-    steps: { faults: withIds(rules), tests: [] },
+    actions: { faults: withIds(rules), tests: [] },
     leaderOf: () => undefined,
     chaosEndUs: 100_000,
   });

@@ -30,7 +30,7 @@ function nemesis(
 ): Nemesis {
   const made = new Nemesis({
     simulator,
-    steps: { faults: withIds(rules), tests: [] },
+    actions: { faults: withIds(rules), tests: [] },
     leaderOf: () => undefined,
     chaosEndUs: 100_000,
     ...options,

@@ -24,7 +24,7 @@ function watching(...rules: readonly FaultRule[]) {
   const gatewayOf = (id: number) => (id === 4 ? 3 : undefined);
   const nemesis = new Nemesis({
     simulator,
-    steps: { faults: withIds(rules), tests: [] },
+    actions: { faults: withIds(rules), tests: [] },
     leaderOf: () => 1,
     gatewayOf,
     chaosEndUs: 100_000,
@@ -140,7 +140,7 @@ describe('a fault that waits for an event', () => {
       const rules = [crashing(awaiting({ kind: 'synced', of }, { times: 9 }))];
       const nemesis = new Nemesis({
         simulator,
-        steps: { faults: withIds(rules), tests: [] },
+        actions: { faults: withIds(rules), tests: [] },
         leaderOf: undefined,
         chaosEndUs: 100,
       });

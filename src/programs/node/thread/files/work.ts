@@ -69,15 +69,15 @@ export function* withoutDiskWait<Value>(compute: () => Value): FsCoroutine<Value
 
 export function runNow<Value>(work: FsCoroutine<Value>): Value {
   const source = sourceOfFileCall();
-  let step = callFrom(source, () => work.next());
-  while (!step.done) {
-    const { pending } = step.value;
+  let next = callFrom(source, () => work.next());
+  while (!next.done) {
+    const { pending } = next.value;
     const answer = blockUntil(
       (event): event is FileAnswer => event.type === 'file-answer' && event.pending === pending,
     );
-    step = callFrom(source, () => work.next(answer.result));
+    next = callFrom(source, () => work.next(answer.result));
   }
-  return step.value;
+  return next.value;
 }
 
 /**
@@ -91,19 +91,19 @@ export function runInPool<Value>(
 ): void {
   const source = sourceOfFileCall();
   const advance = (result?: unknown): void => {
-    let step: IteratorResult<PendingCall, Value>;
+    let next: IteratorResult<PendingCall, Value>;
     try {
-      step = callFrom(source, () => work.next(result));
+      next = callFrom(source, () => work.next(result));
     } catch (error) {
       if (error instanceof Error) withoutFrames(error);
       done(error);
       return;
     }
-    if (!step.done) {
-      waiting.set(step.value.pending, withAsyncContext(advance));
+    if (!next.done) {
+      waiting.set(next.value.pending, withAsyncContext(advance));
       keepAlive(waiting, true);
-    } else if (step.value === undefined) done(null);
-    else done(null, step.value);
+    } else if (next.value === undefined) done(null);
+    else done(null, next.value);
   };
   queueWork(`fs.${name}`, advance);
 }

@@ -38,7 +38,7 @@ function inject(
   const rule = { timing: { kind: 'at', atUs: 500 }, atLeast: undefined, ...act } as const;
   const made = new Nemesis({
     simulator,
-    steps: { faults: withIds([rule]), tests: [] },
+    actions: { faults: withIds([rule]), tests: [] },
     leaderOf: () => undefined,
     badCopies: { allowsBadCopy: (id) => allowed.includes(id) },
     chaosEndUs: 90_000,
@@ -90,7 +90,7 @@ describe('disk faults', () => {
     const rule = { timing: { kind: 'at', atUs: 5 }, atLeast: undefined, ...act } as const;
     const made = new Nemesis({
       simulator,
-      steps: { faults: withIds([rule]), tests: [] },
+      actions: { faults: withIds([rule]), tests: [] },
       leaderOf: () => undefined,
       chaosEndUs: 90,
     });

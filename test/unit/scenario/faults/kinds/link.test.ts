@@ -20,7 +20,7 @@ function acted(names: string, act: FaultAction, { schedule, zones: nodesByRegion
   const rule = { timing: { kind: 'at', atUs: 0 }, atLeast: undefined, ...act } as const;
   const made = new Nemesis({
     simulator,
-    steps: { faults: withIds([rule]), tests: [] },
+    actions: { faults: withIds([rule]), tests: [] },
     leaderOf: () => undefined,
     chaosEndUs: 1_000_000,
     ...(nodesByRegion === undefined ? {} : { nodesByRegion }),

@@ -1,22 +1,22 @@
 /**
- * The steps of a case as plain data. A step has the notation of its entry in a scenario, with the keys that only tutti
- * writes: `id`, `number`, `recorded`, `trips`, `every-trips`, `under-load`, `through` and `in-startup`.
+ * The actions of a case as plain data. An action has the notation of its entry in a scenario, with the keys that only
+ * tutti writes: `id`, `number`, `recorded`, `trips`, `every-trips`, `under-load`, `through` and `in-startup`.
  */
 import { z } from 'zod';
 import { makeMessage, type Operation } from '../contract/index.ts';
+import {
+  isRecordedOperation,
+  type PhaseEnd,
+  type PhasePlan,
+  type RecordedOperation,
+  type ScheduledFault,
+  type ScheduledOperation,
+  type TestPlan,
+} from './actions.ts';
 import { ruleIdSchema } from './decision-schema.ts';
 import { actionSchemaWith } from './faults/index.ts';
 import { printFault } from './faults/print.ts';
 import { raceSchema } from './race.ts';
-import {
-  type FaultStep,
-  isRecordedOperation,
-  type OperationStep,
-  type PhaseEnd,
-  type PhasePlan,
-  type RecordedOperation,
-  type TestPlan,
-} from './steps.ts';
 import { addIssue, count, isMapping, keyword, list, mapping, oneOf, quantity, text } from './values/fields.ts';
 import { nodeName } from './values/targets.ts';
 import { type RecordedTiming, timingKeys, timingOf } from './values/timing.ts';
@@ -35,10 +35,10 @@ function hasKey(value: unknown, key: string): boolean {
 
 // Operations
 
-export function printOperation(step: OperationStep): Data {
-  const at = formatDuration(step.atUs);
-  if (isRecordedOperation(step)) return { at, node: step.node, recorded: printRecorded(step.operation) };
-  return { at, trips: step.trips || undefined, ...printRequest(step) };
+export function printOperation(action: ScheduledOperation): Data {
+  const at = formatDuration(action.atUs);
+  if (isRecordedOperation(action)) return { at, node: action.node, recorded: printRecorded(action.operation) };
+  return { at, trips: action.trips || undefined, ...printRequest(action) };
 }
 
 export function printRequest({ node, operation }: Pick<PlannedOperation, 'node' | 'operation'>): Data {
@@ -139,16 +139,16 @@ const plannedOperation: z.ZodType<PlannedOperation> = z
     return { ...planned, ...(trips && { trips }), operation };
   });
 
-export const operationStepSchema = oneOf<OperationStep>([plannedOperation, recordedOperation], (value) =>
+export const scheduledOperationSchema = oneOf<ScheduledOperation>([plannedOperation, recordedOperation], (value) =>
   hasKey(value, 'recorded') ? recordedOperation : plannedOperation,
 );
 
 // Faults
 
-export function printFaultStep(step: FaultStep): Data {
-  const { id, timing, trips, through, isInStartup } = step;
+export function printScheduledFault(action: ScheduledFault): Data {
+  const { id, timing, trips, through, isInStartup } = action;
   const recorded = timing.kind === 'recorded' ? printRecordedTiming(timing) : undefined;
-  return { id, ...printFault(step), trips: trips || undefined, through, 'in-startup': isInStartup, recorded };
+  return { id, ...printFault(action), trips: trips || undefined, through, 'in-startup': isInStartup, recorded };
 }
 
 function printRecordedTiming({ origin, nth, when, choices }: RecordedTiming): Data {
@@ -174,7 +174,7 @@ const recordedTiming = oneOf([recordedAtTime, recordedAfterEvent], (value) =>
   hasKey(value, 'after') ? recordedAfterEvent : recordedAtTime,
 );
 
-const stepKeys = {
+const scheduleKeys = {
   id: ruleIdSchema,
   ...timingKeys,
   trips: trips.optional(),
@@ -184,8 +184,8 @@ const stepKeys = {
 };
 
 /** Built on first use, because a command that reads no failure file does not need it. */
-export const faultStepSchema: z.ZodType<FaultStep> = z.lazy(() =>
-  actionSchemaWith(stepKeys, (input, context) => ({
+export const scheduledFaultSchema: z.ZodType<ScheduledFault> = z.lazy(() =>
+  actionSchemaWith(scheduleKeys, (input, context) => ({
     id: input.id,
     timing: input.recorded ?? timingOf(input, context),
     atLeast: input['at-least'],
@@ -208,7 +208,7 @@ function printPhase({ lastsUs, trips, until, patienceUs, operations, faults, rac
     until,
     patience: patienceUs === undefined ? undefined : formatDuration(patienceUs),
     operations: operations.length > 0 ? operations.map(printOperation) : undefined,
-    faults: faults.length > 0 ? faults.map(printFaultStep) : undefined,
+    faults: faults.length > 0 ? faults.map(printScheduledFault) : undefined,
     race,
   };
 }
@@ -225,7 +225,7 @@ const phaseSchema: z.ZodType<PhasePlan> = mapping({
   until: oneOf([endWord, reconnected], (value) => (isMapping(value) ? reconnected : endWord)).optional(),
   patience: time.optional(),
   operations: list('operations', plannedOperation).prefault([]),
-  faults: list('faults', faultStepSchema).prefault([]),
+  faults: list('faults', scheduledFaultSchema).prefault([]),
   race: raceSchema.exactOptional(),
 }).transform(({ lasts, patience, until, ...rest }) => ({ lastsUs: lasts, patienceUs: patience, until, ...rest }));
 

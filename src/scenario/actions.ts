@@ -1,6 +1,6 @@
 /**
- * The steps of a case: operations and faults. A step is outside the tests, with times from the start of the workload,
- * or in one phase of a test, with times from the start of that phase. `run/script/README.md` explains phases.
+ * The actions of a case: operations and faults. An action is outside the tests, with times from the start of the
+ * workload, or in one phase of a test, with times from the start of that phase. `run/script/README.md` explains phases.
  */
 import { defined } from '../base/assert.ts';
 import type { Operation } from '../contract/index.ts';
@@ -21,10 +21,10 @@ export interface RecordedOperation {
   readonly operation: Operation;
 }
 
-export type OperationStep = PlannedOperation | RecordedOperation;
+export type ScheduledOperation = PlannedOperation | RecordedOperation;
 
-export type FaultStep = FaultRule & {
-  /** Keys the randomness of the step, and never changes. The recorded faults of one rule differ in `timing.nth`. */
+export type ScheduledFault = FaultRule & {
+  /** Keys the randomness of the action, and never changes. The recorded faults of one rule differ in `timing.nth`. */
   readonly id: RuleId;
   /** In a phase: a further delay, in round trips. */
   readonly trips?: number;
@@ -35,7 +35,7 @@ export type FaultStep = FaultRule & {
 };
 
 /** One fault as a run has injected it. */
-export type RecordedFault = FaultStep & { readonly timing: RecordedTiming };
+export type RecordedFault = ScheduledFault & { readonly timing: RecordedTiming };
 
 /** The event that ends a phase. */
 export type PhaseEnd =
@@ -49,8 +49,8 @@ export interface PhasePlan {
   /** After this time without progress, the test continues without the event. Without it, the test is inconclusive. */
   readonly patienceUs: number | undefined;
   readonly operations: readonly PlannedOperation[];
-  readonly faults: readonly FaultStep[];
-  /** A phase with a race has no other steps, and ends with that race. */
+  readonly faults: readonly ScheduledFault[];
+  /** A phase with a race has no other actions, and ends with that race. */
   readonly race?: RacePlan;
 }
 
@@ -59,9 +59,9 @@ export interface TestPlan {
   readonly phases: readonly PhasePlan[];
 }
 
-export interface Steps {
-  readonly operations: readonly OperationStep[];
-  readonly faults: readonly FaultStep[];
+export interface Actions {
+  readonly operations: readonly ScheduledOperation[];
+  readonly faults: readonly ScheduledFault[];
   /** They run one after another. Each begins when the system has recovered from the previous one. */
   readonly tests: readonly TestPlan[];
 }
@@ -70,12 +70,12 @@ export function awaitsOwnMessages(until: PhaseEnd | undefined): boolean {
   return until === 'first-acknowledged' || until === 'acknowledged';
 }
 
-export function isRecordedFault(step: FaultStep): step is RecordedFault {
-  return step.timing.kind === 'recorded';
+export function isRecordedFault(action: ScheduledFault): action is RecordedFault {
+  return action.timing.kind === 'recorded';
 }
 
-export function isRecordedOperation(step: OperationStep): step is RecordedOperation {
-  return 'isRecorded' in step;
+export function isRecordedOperation(action: ScheduledOperation): action is RecordedOperation {
+  return 'isRecorded' in action;
 }
 
 export function faultIdOf({ id, timing }: RecordedFault): FaultId {
@@ -83,50 +83,56 @@ export function faultIdOf({ id, timing }: RecordedFault): FaultId {
 }
 
 /** `crash-leader`, or `crash-leader #3` for a recorded fault. Unique in a case. */
-export function nameOfStep(step: FaultStep): string {
-  return isRecordedFault(step) ? faultName(faultIdOf(step)) : ruleName(step.id);
+export function nameOfFault(action: ScheduledFault): string {
+  return isRecordedFault(action) ? faultName(faultIdOf(action)) : ruleName(action.id);
 }
 
 /** The choices of a recorded fault, as overrides of its decisions. */
-export function overridesOf(step: FaultStep): readonly Override[] {
-  if (!isRecordedFault(step)) return [];
-  const fault = faultIdOf(step);
-  return step.timing.choices.map(({ value, ...choice }) => ({ decision: { about: 'fault', fault, ...choice }, value }));
+export function overridesOf(action: ScheduledFault): readonly Override[] {
+  if (!isRecordedFault(action)) return [];
+  const fault = faultIdOf(action);
+  return action.timing.choices.map(({ value, ...choice }) => ({
+    decision: { about: 'fault', fault, ...choice },
+    value,
+  }));
 }
 
 /** The faults outside the tests, and then those of each phase. */
-export function faultsOf({ faults, tests }: Pick<Steps, 'faults' | 'tests'>): readonly FaultStep[] {
+export function faultsOf({ faults, tests }: Pick<Actions, 'faults' | 'tests'>): readonly ScheduledFault[] {
   if (tests.length === 0) return faults;
   return [...faults, ...tests.flatMap(({ phases }) => phases).flatMap((phase) => phase.faults)];
 }
 
 /** The operations outside the tests, and then those of each phase. */
-export function operationsOf({ operations, tests }: Pick<Steps, 'operations' | 'tests'>): readonly OperationStep[] {
+export function operationsOf({
+  operations,
+  tests,
+}: Pick<Actions, 'operations' | 'tests'>): readonly ScheduledOperation[] {
   if (tests.length === 0) return operations;
   return [...operations, ...tests.flatMap(({ phases }) => phases).flatMap((phase) => phase.operations)];
 }
 
-/** Each step of one kind with its key path, for errors. */
-export function locatedSteps<Key extends 'operations' | 'faults'>(
-  steps: Steps,
+/** Each action of one kind with its key path, for errors. */
+export function locatedActions<Key extends 'operations' | 'faults'>(
+  actions: Actions,
   key: Key,
-): readonly (readonly [Steps[Key][number], Path])[] {
-  const locate = (list: readonly Steps[Key][number][], path: Path) =>
-    list.map((step, index) => [step, [...path, key, index]] as const);
-  const ofTests = steps.tests.flatMap(({ phases }, test) =>
+): readonly (readonly [Actions[Key][number], Path])[] {
+  const locate = (list: readonly Actions[Key][number][], path: Path) =>
+    list.map((action, index) => [action, [...path, key, index]] as const);
+  const ofTests = actions.tests.flatMap(({ phases }, test) =>
     phases.flatMap((phase, index) => locate(phase[key], ['tests', test, 'phases', index])),
   );
-  return [...locate(steps[key], []), ...ofTests];
+  return [...locate(actions[key], []), ...ofTests];
 }
 
 /**
  * Gives each rule an id, made of verb and target: `crash-leader`, `partition-s1-to-clients`. An id that an `earlier`
- * step or a previous rule has gets a number: `crash-leader/2`. So adding a different rule changes no existing id.
+ * action or a previous rule has gets a number: `crash-leader/2`. So adding a different rule changes no existing id.
  */
 export function withIds<Rule extends FaultRule>(
   rules: readonly Rule[],
-  earlier: readonly FaultStep[] = [],
-): readonly (Rule & Pick<FaultStep, 'id'>)[] {
+  earlier: readonly ScheduledFault[] = [],
+): readonly (Rule & Pick<ScheduledFault, 'id'>)[] {
   const copies = new Map<string, number>();
   for (const { id } of earlier) {
     const { copy = 1, ...first } = id;

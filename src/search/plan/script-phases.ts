@@ -1,4 +1,4 @@
-/** Converts the script of a test to the phases and steps of a case. */
+/** Converts the script of a test to the phases and actions of a case. */
 
 import { assert } from '../../base/assert.ts';
 import { classOfFault } from '../../scenario/fault-catalogue.ts';
@@ -8,9 +8,9 @@ import {
   type Case,
   type FaultAction,
   type FaultClass,
-  type FaultStep,
   faultsOf,
   type PlannedOperation,
+  type ScheduledFault,
   type TestPlan,
   type Timing,
   withIds,
@@ -47,7 +47,7 @@ export function withTest(given: Case, { name, script }: NamedScript): Case {
   const isInPhase = ({ phase }: { readonly phase: number }) => phase >= 1 && phase <= phases.length;
   assert([...operations, ...faults].every(isInPhase), `each step of ${name} is in a phase`);
   const rules = faults.map((timed) => ({ ...withDefaultsOfModel(ruleOf(timed), given.model), ...placeOf(timed) }));
-  const steps = withIds(rules, faultsOf(given));
+  const actions = withIds(rules, faultsOf(given));
   const phasesOfFaults = faults.map(({ phase, trigger }) => (trigger?.isInStartup ? 1 : phase));
   const test: TestPlan = {
     name,
@@ -56,15 +56,15 @@ export function withTest(given: Case, { name, script }: NamedScript): Case {
       trips: roundedTrips(trips),
       until,
       patienceUs: patienceUs || undefined,
-      operations: operations.filter((each) => each.phase === phase).map(operationStepOf),
-      faults: steps.filter((_, index) => phasesOfFaults[index] === phase),
+      operations: operations.filter((each) => each.phase === phase).map(plannedOperationOf),
+      faults: actions.filter((_, index) => phasesOfFaults[index] === phase),
       ...(race && { race }),
     })),
   };
   return withMessageNumbers({ ...given, tests: [...given.tests, test] });
 }
 
-function operationStepOf(timed: ScriptOperation): PlannedOperation {
+function plannedOperationOf(timed: ScriptOperation): PlannedOperation {
   const node = timed.kind === 'command' ? timed.node : timed.client;
   return { atUs: timed.atUs, ...delayOf(timed.trips), node, operation: requestOf(timed) };
 }
@@ -98,7 +98,7 @@ function ruleOf({ fault, atUs, trigger, isOptional }: TimedFault) {
   return { ...rule, timing: trigger.isInStartup ? timingAfter(trigger) : timingAfter(trigger, atUs, trigger.windowUs) };
 }
 
-function placeOf({ trips, trigger, through }: TimedFault): Pick<FaultStep, 'trips' | 'through' | 'isInStartup'> {
+function placeOf({ trips, trigger, through }: TimedFault): Pick<ScheduledFault, 'trips' | 'through' | 'isInStartup'> {
   if (trigger?.isInStartup) return { isInStartup: true };
   return { ...delayOf(trigger ? (trigger.waitTrips ?? 0) : trips), ...(through && { through }) };
 }
