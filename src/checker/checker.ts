@@ -38,16 +38,15 @@ export interface CheckerOptions extends Omit<RunHistoryOptions, 'cluster' | 'isO
   readonly properties: readonly PropertyFactory[];
   /** Whether this violation of an invariant, a custom property or the API contract ends the run. */
   readonly endsRun?: (violation: Violation) => boolean;
-  /** The program name of each node, indexed by node id. Undefined for the nodes of a protocol. */
+  /** Whether a node's violation of this check is an ordinary crash, and no breach of the contract. Default: never. */
+  readonly isCrash?: (check: string) => boolean;
+  /** A note for each finding about a failed send. */
+  readonly adviceOnFailedSend?: ((mayBeRefused: boolean) => string) | undefined;
+  /** By node id: the name of its program, which becomes a part of the key of its failures. */
   readonly programs?: readonly (string | undefined)[];
 }
 
 type Events = Observations & EnvironmentEvents;
-
-const adviceOnFailedSend =
-  'if the service may refuse a message, let the client throw `Rejected`, or set `retry` to send the message again';
-
-const adviceOnLateRefusal = 'a service may refuse a load or a size, but must do so within a second';
 
 /** Without uniform agreement, a peer that crashes may lose a message that it has delivered. */
 function mustStoreFirst({ guarantees, nodes, mayAllRestart = false }: CheckerFacts): boolean {
@@ -77,6 +76,8 @@ export class Checker implements Events {
   readonly messages: MessageChecker;
   readonly #facts: CheckerFacts;
   readonly #endsRun: CheckerOptions['endsRun'];
+  readonly #isCrash: CheckerOptions['isCrash'];
+  readonly #adviceOnFailedSend: CheckerOptions['adviceOnFailedSend'];
   readonly #programs: readonly (string | undefined)[];
   readonly #violations = new ViolationLog();
   /** For each node, its first violation of an invariant, a custom property or the API contract. */
@@ -99,6 +100,8 @@ export class Checker implements Events {
     const isOutsideModel = (node: NodeId, room: RoomId) => this.isOutsideModel({ nodes: [node], room });
     this.#facts = facts;
     this.#endsRun = options.endsRun;
+    this.#isCrash = options.isCrash;
+    this.#adviceOnFailedSend = options.adviceOnFailedSend;
     this.#programs = options.programs ?? [];
     this.cluster = cluster;
     const lastTrafficUs = (node: NodeId) => this.faults.lastTrafficUsOf(node);
@@ -346,11 +349,10 @@ export class Checker implements Events {
     return { ...violation, ...this.#now(), ...this.#deadlineNote(violation) };
   }
 
-  /** Only the client of a program has `Rejected` and `retry`. */
   #withAdvice(violation: Violation): Violation {
-    const { kind, nodes, messageId = '', notes = [] } = violation;
-    if (kind !== 'send-failed' || this.#programs[itemAt(nodes, 0)] === undefined) return violation;
-    const advice = this.messages.messages.get(messageId)?.mayBeRefused ? adviceOnLateRefusal : adviceOnFailedSend;
+    const { kind, messageId = '', notes = [] } = violation;
+    if (kind !== 'send-failed' || this.#adviceOnFailedSend === undefined) return violation;
+    const advice = this.#adviceOnFailedSend(this.messages.messages.get(messageId)?.mayBeRefused === true);
     return { ...violation, notes: [...notes, advice] };
   }
 
@@ -448,19 +450,19 @@ export class Checker implements Events {
   }
 
   #report(violation: Omit<Violation, 'event' | 'atUs'>, origin: Origin, moment = this.#now()): void {
-    const isBreach = !this.#isCrashOfProgram(violation);
+    const isBreach = !this.#isCrashOfNode(violation);
     const found = { ...violation, ...moment, ...(isBreach && { isBreach }) };
     if (!this.#failures.has(found.nodes[0])) this.#failures.set(found.nodes[0], found);
     if (this.#endsRun?.(found)) this.isDecided = true;
     this.#violations.add(found, origin);
   }
 
-  #isCrashOfProgram({ check, nodes: [node] }: Pick<Violation, 'check' | 'nodes'>): boolean {
-    return check === 'threw' && node !== undefined && this.#programs[node] !== undefined;
+  #isCrashOfNode({ check, nodes: [node = 0] }: Pick<Violation, 'check' | 'nodes'>): boolean {
+    return node !== 0 && this.#isCrash?.(check) === true;
   }
 
   #isOfBystander(failure: Violation): boolean {
-    return this.#isCrashOfProgram(failure) && this.isBystander(itemAt(failure.nodes, 0));
+    return this.#isCrashOfNode(failure) && this.isBystander(itemAt(failure.nodes, 0));
   }
 
   #now(): Moment {

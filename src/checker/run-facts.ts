@@ -6,7 +6,7 @@ export interface CheckerFacts
   readonly guarantees: Guarantees;
   /** Default: fair-loss links and crash-recovery. */
   readonly model?: Pick<Model, 'links' | 'failures'>;
-  /** Whether this is a protocol whose model lets all servers and peers restart at once, so that only disks survive. */
+  /** Whether all servers and peers may restart at once, so that only disks survive, and the checker can read those. */
   readonly mayAllRestart?: boolean;
   /** Maps a client node to the additional virtual users in its process. They share its traffic and machine faults. */
   readonly otherUsers?: ReadonlyMap<NodeId, readonly NodeId[]>;

@@ -7,6 +7,7 @@ import { kindOf, readFolder, readText } from '../base/files/read.ts';
 import { linuxExamplesFolder, shippedFolder, shippedScenarios } from '../base/installation/shipped-scenarios.ts';
 import { judgeRun } from '../judge/index.ts';
 import { findingToShow, runCase } from '../run/index.ts';
+import { hasPrograms } from '../scenario/check-programs.ts';
 import { type Case, nearest, type ScenarioError, seedError } from '../scenario/index.ts';
 import { asFound, failureOfRun } from '../search/failures/failure.ts';
 import { type FailureFile, prepareFailure, type RunFile, withErrorsInFile } from '../search/failures/file.ts';
@@ -21,7 +22,7 @@ import {
 } from '../search/failures/regressions.ts';
 import { requireSavedDigest } from '../search/failures/saved-run.ts';
 import { UntrustedCode, untrustedFoldersOf } from '../search/failures/untrusted-code.ts';
-import { hasPrograms, loadOwnProtocol, scenarioTextOf } from '../search/load/own-protocol.ts';
+import { loadOwnProtocol, scenarioTextOf } from '../search/load/own-protocol.ts';
 import { chooseProtocol, type PreparedScenario, prepare, type ScenarioInput } from '../search/load/prepare.ts';
 import { fileProblem, usageError } from './errors.ts';
 import { defaultFolder, type OptionValues, type scenarioOptions } from './options.ts';

@@ -18,7 +18,8 @@ installDebugHooks(link.hooks(port));
 let digest: string | undefined;
 try {
   const { prepared, options } = openRun(file, request);
-  if (prepared.scenario.programs === undefined) link.send(port, { type: 'protocol', threadId });
+  // Code that runs in its own threads announces each of them.
+  if (!prepared.code.cost.startsThreads) link.send(port, { type: 'protocol', threadId });
   digest = runCase({ ...options, isDebugged: true }, 'unjudged').details.digest;
 } catch (error) {
   // Ignore input errors here. The normal replay that follows reports them, with their line in the failure file.

@@ -32,7 +32,8 @@ export function replayLogs(
       ? printJson(given, opened, { logs, until }, watch, terminal)
       : printText(opened, until, watch);
     if (!hasOutput) {
-      const hint = result.protocol === 'programs' ? '' : '; a protocol prints with host.observe.printed(text)';
+      const { onNoOutput } = prepared.code.advice;
+      const hint = onNoOutput === undefined ? '' : `; ${onNoOutput}`;
       terminal.log(`no output${typeof logs === 'string' ? ` of ${logs}` : ''}${hint}`);
     }
     if (result.limit !== null) terminal.log(`the log ends early: ${result.limit.description}`);

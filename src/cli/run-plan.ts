@@ -79,7 +79,7 @@ function runsOf(prepared: PreparedScenario, { seed: start, seeds: count, test }:
   if (test === undefined) return seedsOf(count).map((seed) => ({ seed }));
   if (test.includes(randomStage))
     throw InputError.of('--test', 'random runs have no names', 'use tutti explore, or tutti run --seed 7');
-  const randomSearch = randomSearchOf(scenario, test);
+  const randomSearch = randomSearchOf(prepared, test);
   if (randomSearch !== undefined)
     return seedsOf(count ?? `${randomSearch.smokeRuns}`).map((seed) => ({ seed, mayClimb: true }));
   return seedsOf(count).flatMap((seed) => {
@@ -88,18 +88,18 @@ function runsOf(prepared: PreparedScenario, { seed: start, seeds: count, test }:
   });
 }
 
-/** The tests and random runs of programs depend on profiling runs. Those with a finding run again, to be reported. */
+/** With a test plan, all tests and random runs depend on profiling runs. Those with a finding run again, to be reported. */
 function withProfilingRuns(prepared: PreparedScenario, runs: readonly PlannedRun[]): readonly PlannedRun[] {
-  const { programs, chaos } = prepared.scenario;
+  const { code, scenario } = prepared;
   const isShortRun = runs.some(({ planned }) => planned?.includes(shortRunName));
-  if (programs === undefined || chaos === undefined || isShortRun) return runs;
+  if (!code.cost.needsPlan || scenario.chaos === undefined || isShortRun) return runs;
   return [...withInputErrors(prepared, () => flawedProfilingRuns(prepared)), ...runs];
 }
 
-/** Whether the scenario has programs, and does not say what happens in a run. */
-function leavesRunOpen({ scenario, statedKeys }: PreparedScenario): boolean {
+/** Whether the system has a startup to check, and the scenario does not say what happens in a run. */
+function leavesRunOpen({ code, scenario, statedKeys }: PreparedScenario): boolean {
   const hasActions = scenario.operations.length > 0 || scenario.faults.length > 0;
-  return scenario.programs !== undefined && !hasActions && !statedKeys.has('workload') && !statedKeys.has('seed');
+  return code.hasStartup === true && !hasActions && !statedKeys.has('workload') && !statedKeys.has('seed');
 }
 
 /**
@@ -116,7 +116,7 @@ export function requireChaos({ scenario, file }: PreparedScenario, what: string)
  * does not match its system.
  */
 export function measurePlan(prepared: PreparedScenario, what: string, hooks?: ProfilingHooks): ChaosPlan {
-  if (prepared.scenario.programs === undefined)
+  if (!prepared.code.cost.needsPlan)
     throw InputError.of(what, 'a protocol has no test plan', 'use tutti explore, which makes random runs');
   requireChaos(prepared, what);
   try {

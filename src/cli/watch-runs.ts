@@ -73,9 +73,8 @@ export class RunWatch implements InterruptibleRuns {
       const run = defined(this.#run, 'the run of a trace entry');
       const log = this.log ?? runUnguarded(() => this.#openLog(run, request, title));
       log.record(entry);
-      // One event of a program may take seconds. A protocol's handler has a time limit, so its log waits for the batch.
-      if (run.options.system.scenario.programs !== undefined)
-        runUnguarded(() => log.printUpTo(entry.atUs, entry.event));
+      // An event that waits for another thread may take seconds. Other events are short, so their log waits for the batch.
+      if (run.options.system.code.enforcesHandlerLimit) runUnguarded(() => log.printUpTo(entry.atUs, entry.event));
     };
     try {
       return action({ record });

@@ -7,6 +7,7 @@ interface Member {
   readonly tier?: string | undefined;
   readonly program?: { readonly name: string } | undefined;
   readonly isReliable?: boolean | undefined;
+  readonly allowsStatedFaults?: boolean | undefined;
 }
 
 /** The name under which targets, commands, tests and reports know the nodes that run the same code. */
@@ -14,12 +15,9 @@ export function groupOf({ program, tier, role }: Member): string {
   return program?.name ?? tier ?? role;
 }
 
-/**
- * Whether the model excludes crashes and disk errors of this node. A reliable program differs: generated faults spare
- * it, but its scenario may still list any fault.
- */
-export function neverFails({ isReliable, program }: Member): boolean {
-  return isReliable === true && program === undefined;
+/** Whether the model excludes crashes and disk errors of this node, even those that a scenario states. */
+export function neverFails({ isReliable, allowsStatedFaults }: Member): boolean {
+  return isReliable === true && allowsStatedFaults !== true;
 }
 
 /** Whether all clients are peers, without a gateway or a replica to connect to. A master may run beside them. */

@@ -26,8 +26,8 @@ export function missingWithoutFinding({ entries, differsIfRepeated }: Trace): st
 }
 
 export function missingIn(trace: Trace): string | undefined {
-  const { lacksRecords, differsIfRecorded, differsIfRepeated, runsPrograms, firstEvent, entries } = trace;
-  const records = runsPrograms ? 'source lines' : 'source lines and states';
+  const { lacksRecords, differsIfRecorded, differsIfRepeated, showsStates, firstEvent, entries } = trace;
+  const records = showsStates ? 'source lines and states' : 'source lines';
   if (differsIfRecorded) return `${records}, because the system behaves differently while tutti records them`;
   if (lacksRecords) return `${records}, ${differsIfRepeated ? differs : cutOff}`;
   const first = firstEvent > 0 ? entries.find(({ event }) => event >= firstEvent) : undefined;

@@ -7,6 +7,7 @@ import type { NodeId, Violation } from '../contract/index.ts';
 import { allowedExitProperty, type ExitRule, type JudgedExits, type ProgramExit } from '../simulator/diagnosis.ts';
 import type { Diagnosis, NodeOutput, RealUsage, Remarks, RootCause, Symptom } from '../simulator/index.ts';
 import { cpuClock } from '../simulator/sandbox/time-limit.ts';
+import { activitiesOf } from './activities.ts';
 import { ProgramStarts } from './failed-start.ts';
 import type { Crash, Diagnostics } from './machine/diagnostics.ts';
 import { withoutRoutine } from './routine-output.ts';
@@ -32,6 +33,7 @@ const maxNodesWithOutput = 4;
 export class ProgramDiagnosis implements Diagnosis {
   readonly systemCallCount: () => number;
   readonly starts: ProgramStarts;
+  readonly activities = activitiesOf;
   /** The programs that can be a cause. A final reader starts too late for that, and may exit. */
   readonly #programs: readonly ProgramNode[];
   readonly #nodes: readonly ProgramNode[];

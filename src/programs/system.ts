@@ -51,6 +51,7 @@ import { failureOfCommand, type MachineSetup } from './setup/run-setup.ts';
 import { cachedSetupResult, type SetupResult } from './setup/setup-cache.ts';
 import { changesSharedFiles, SharedVolumes, type VolumeUse, volumeUsesOf } from './shared-volumes.ts';
 import { sometimesNamesOf } from './sometimes-names.ts';
+import { nodeTraits, systemTraits } from './traits.ts';
 
 interface Program extends ProgramPlan {
   readonly paths: ProgramPaths;
@@ -78,7 +79,17 @@ interface Instance extends Placed<Program> {
 function costOf(plans: readonly ProgramPlan[]): RunCost {
   const furtherUsers = plans.reduce((sum, { clients, nodes }) => sum + Math.max(0, clients.length - nodes.length), 0);
   const startsThreads = plans.flatMap(versionsOf).some(({ run }) => run !== undefined);
-  return { timeoutMs: 300_000 + 30 * furtherUsers, keepsTrace: true, startsThreads };
+  return {
+    timeoutMs: 300_000 + 30 * furtherUsers,
+    needsPlan: true,
+    // Measured with eight chats on Node. Each run keeps its trace, so a recording adds little.
+    eventUs: 250,
+    recordedEventUs: 250,
+    // A program needs many system calls for what a protocol does in one event.
+    nearEvents: 25_000,
+    keepsTrace: true,
+    startsThreads,
+  };
 }
 
 /** Also runs setups and first starts. Relative paths are resolved against `scenarioFolder`. @throws ProgramError */
@@ -106,15 +117,12 @@ export function programSystem(
       return layoutOf(programs, placed, setups, roomNames, sources);
     };
   const system: SystemUnderTest = {
+    ...systemTraits,
     name: 'programs',
     cost: costOf(plans),
     sometimesInSource: sometimesNamesOf(plans.flatMap(versionsOf), scenarioFolder),
     topologyOptions: [],
     codec,
-    observes: ['refused', 'listed', 'readReturned', 'subscribed', 'unsubscribed'],
-    // Database ids have gaps.
-    positions: 'sparse',
-    enforcesHandlerLimit: true,
     hasSources: programs.some(({ run }) => run !== undefined),
     projects: programs.map(({ paths }) => paths.sourceRoot),
     explainDivergence: () => (programs.some(({ run }) => run === undefined) ? processor.untrapped() : undefined),
@@ -499,6 +507,7 @@ function nodeOf(
   const idsOf = (other: string) =>
     instances.filter((each) => each.program.name === other && !each.isFinalReader).map(({ id }) => id);
   return {
+    ...nodeTraits,
     name,
     role,
     // Exempt from `chaos` and from random disk faults.

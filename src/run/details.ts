@@ -9,7 +9,7 @@ import { itemAt } from '../base/lists.ts';
 import { masked, type Secrets } from '../base/secrets.ts';
 import type { MessageId, NodeId } from '../contract/index.ts';
 import type { Case, Scenario } from '../scenario/index.ts';
-import type { Checkpoints, EndReason, ProgramStatus, SimNode, SimNodeSpec, Simulator } from '../simulator/index.ts';
+import type { Checkpoints, EndReason, ProgramFacts, SimNode, SimNodeSpec, Simulator } from '../simulator/index.ts';
 import type { RecordedDecision, TimedOperation } from '../simulator/random/index.ts';
 import type { TrafficSample } from './counters/traffic-sampler.ts';
 import type { Execution } from './execution.ts';
@@ -72,6 +72,8 @@ export interface RunDetails extends Pick<RunResult, 'digest' | 'events' | 'virtu
   readonly hasBrokenClient: boolean;
   readonly isAgreementUntested: boolean;
   readonly systemCallCount: number;
+  /** The estimated CPU time of one event of this run. */
+  readonly eventCostUs: number;
   /** Whether any process implements the `state()` method. */
   readonly hasStates: boolean;
   /** A sample of the packets. Set only if the run reached its event limit. */
@@ -120,13 +122,9 @@ export interface RunNode {
   readonly runsOn?: NodeId | undefined;
   /** Whether this client starts only at the end of the run, to read the history. */
   readonly isFreshClient: boolean;
+  readonly packetKinds?: SimNodeSpec['packetKinds'];
   readonly program?: ProgramFacts | undefined;
 }
-
-type ProgramFacts = Pick<
-  ProgramStatus,
-  'name' | 'handledRequests' | 'timersUs' | 'isReady' | 'isRunning' | 'isReceiver'
->;
 
 interface RunDecisions {
   /** The random decisions whose value differs from the default, whether it came from the seed or from an override. */
@@ -164,6 +162,7 @@ export function detailsOf(execution: Execution, { keepsTrace }: RunOptions): Run
   const { simulator, checker, phases, nemesis, diagnosis, secrets } = execution;
   const { setupStartUs, workloadStartUs, recoveryEndUs, tests } = phases;
   const { recorded, determined = [] } = simulator.decisions;
+  const { cost } = execution.system;
   return {
     scenario: execution.scenario,
     end: execution.end,
@@ -195,6 +194,7 @@ export function detailsOf(execution: Execution, { keepsTrace }: RunOptions): Run
     hasBrokenClient: diagnosis.findBrokenClient() !== undefined,
     isAgreementUntested: lacksSecondReceiver(execution),
     systemCallCount: diagnosis.systemCallCount(),
+    eventCostUs: recorded === undefined ? cost.eventUs : cost.recordedEventUs,
     hasStates: simulator.nodeControl.hasStates,
     traffic: execution.end === 'events' ? execution.traffic.sample(secrets) : undefined,
     trace: execution.trace,
@@ -221,15 +221,10 @@ function describePage(node: SimNode, { standbyNodes }: Simulator, secrets: Secre
 }
 
 function describeNode(node: SimNode, { standbyNodes }: Simulator): RunNode {
-  const { name, role, tier, shard, isPeer, isReliable, runsOn } = node.spec;
-  const program = node.spec.program && describeProgram(node.spec.program);
+  const { name, role, tier, shard, isPeer, isReliable, runsOn, packetKinds } = node.spec;
+  const program = node.spec.program?.facts();
   const isFreshClient = standbyNodes.includes(node);
-  return { id: node.id, name, role, tier, shard, isPeer, isReliable, runsOn, isFreshClient, program };
-}
-
-function describeProgram(status: ProgramStatus): ProgramFacts {
-  const { name, handledRequests, timersUs, isReady, isRunning, isReceiver } = status;
-  return { name, handledRequests, timersUs, isReady, isRunning, isReceiver };
+  return { id: node.id, name, role, tier, shard, isPeer, isReliable, runsOn, isFreshClient, packetKinds, program };
 }
 
 /** The nodes that have called `definePage` so far. */

@@ -28,14 +28,6 @@ export function isLong(runEvents: number, { keepsTrace }: RunCost): boolean {
   return runEvents > (keepsTrace ? maxEvents : 50_000);
 }
 
-/**
- * Of a long run, a trace has so many events on each side of the finding, and of the send of each of its messages. A
- * program needs many system calls for one step of a protocol.
- */
-export function nearEventsOf({ keepsTrace }: RunCost): number {
-  return keepsTrace ? 25_000 : 2_500;
-}
-
 /** The events of which a trace has all entries. */
 interface Window {
   readonly firstEvent: number;
@@ -44,7 +36,7 @@ interface Window {
 
 export function windowOf(focus: Focus | undefined, cost: RunCost): Window {
   if (focus === undefined || !isLong(focus.runEvents, cost)) return { firstEvent: 0, lastEvent: maxEvents };
-  const nearEvents = nearEventsOf(cost);
+  const { nearEvents } = cost;
   const lastEvent = focus.event + nearEvents;
   const leadUpEvents = 4 * nearEvents;
   if (focus.event <= leadUpEvents) return { firstEvent: 0, lastEvent };

@@ -61,7 +61,7 @@ export interface RunOptions<Loaded extends System = System> {
   readonly isDebugged?: boolean;
   /** Called periodically during the run. */
   readonly onProgress?: ((progress: Progress) => void) | undefined;
-  /** Called when a run of real programs reaches a milestone, such as the first delivery; again after a restart. */
+  /** Called when a system that `hasStartup` reaches a milestone, such as the first delivery; again after a restart. */
   readonly onMilestone?: ((milestone: Milestone) => void) | undefined;
   /** If false, the checker stores each delivery separately. This does not change the result. */
   readonly compressesDeliveries?: boolean;

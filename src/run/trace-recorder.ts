@@ -21,15 +21,15 @@ import {
   type TraceEntry,
 } from '../simulator/index.ts';
 import { isTcpPacket } from '../simulator/network/tcp-packet.ts';
-import { type Focus, focusesOfTraces, isLong, keyOfFocus, nearEventsOf, windowOf } from './focus.ts';
+import { type Focus, focusesOfTraces, isLong, keyOfFocus, windowOf } from './focus.ts';
 import { Outline, payloadBytesOf, type Relevance } from './outline.ts';
 import type { Trace, TracedNode } from './trace.ts';
 
 /** Even a few events can hold a lot of data, for example if a client downloads its backlog again and again. */
 const maxPayloadBytes = 2 ** 30;
 
-type TracedSystem = Pick<SystemUnderTest, 'cost' | 'sources'>;
-type Layout = readonly Pick<SimNodeSpec, 'role' | 'isPeer' | 'program'>[];
+type TracedSystem = Pick<SystemUnderTest, 'cost' | 'sources' | 'sendsBytes'>;
+type Layout = readonly Pick<SimNodeSpec, 'role' | 'isPeer'>[];
 
 export function recordersOf(system: TracedSystem, layout: Layout, focuses: readonly Focus[] = []): TraceRecorder[] {
   if (focuses.length === 0) return [new TraceRecorder(system, layout)];
@@ -67,7 +67,7 @@ export class TraceRecorder implements StateTracer {
   #event = 0;
   #departure: TraceEntry | undefined;
 
-  constructor({ cost, sources }: TracedSystem, layout: Layout, focus?: Focus) {
+  constructor({ cost, sources, sendsBytes = false }: TracedSystem, layout: Layout, focus?: Focus) {
     const { firstEvent, lastEvent } = windowOf(focus, cost);
     this.#firstEvent = firstEvent;
     this.lastEvent = lastEvent;
@@ -76,9 +76,9 @@ export class TraceRecorder implements StateTracer {
     this.#outline = new Outline(layout.length);
     this.#sources = sources;
     this.#unsentIds = new Set(focus?.ids);
-    this.#nearEvents = nearEventsOf(cost);
+    this.#nearEvents = cost.nearEvents;
     const hasBystanders = focus !== undefined && focus.ids.length > 0 && isLong(focus.runEvents, cost);
-    this.#bystanders = hasBystanders ? new Bystanders(layout, focus.nodes) : undefined;
+    this.#bystanders = hasBystanders ? new Bystanders(layout, focus.nodes, sendsBytes) : undefined;
   }
 
   /** The entries that it has kept so far. */
@@ -195,12 +195,15 @@ export class TraceRecorder implements StateTracer {
   }
 }
 
-/** The clients of a protocol that have no part in a finding. A room may have 100,000 of those. */
+/** The clients that have no part in a finding. A room may have 100,000 of those. */
 class Bystanders {
   readonly #layout: Layout;
   readonly #involved: Set<NodeId>;
+  /** Bytes may hide a message's id, so no client is known to have no part. */
+  readonly #sendsBytes: boolean;
 
-  constructor(layout: Layout, involved: readonly NodeId[]) {
+  constructor(layout: Layout, involved: readonly NodeId[], sendsBytes: boolean) {
+    this.#sendsBytes = sendsBytes;
     this.#layout = layout;
     this.#involved = new Set(involved);
   }
@@ -211,7 +214,7 @@ class Bystanders {
 
   has(node: NodeId): boolean {
     const spec = node > 0 ? this.#layout[node - 1] : undefined;
-    const isOnlyClient = spec?.role === 'client' && !spec.isPeer && !spec.program;
+    const isOnlyClient = spec?.role === 'client' && !spec.isPeer && !this.#sendsBytes;
     return isOnlyClient && !this.#involved.has(node);
   }
 

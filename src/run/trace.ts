@@ -42,8 +42,10 @@ export interface Trace {
   readonly clocks?: Scenario['clocks'];
   /** The kinds of packets that the protocol declares as heartbeats. */
   readonly heartbeats?: readonly string[] | undefined;
-  /** False for a protocol. */
-  readonly runsPrograms?: boolean;
+  /** These three are capabilities of the system (`SystemUnderTest`). */
+  readonly sendsBytes?: boolean | undefined;
+  readonly printsStream?: boolean | undefined;
+  readonly showsStates?: boolean | undefined;
   /** By node id. */
   readonly nodes: readonly (TracedNode | undefined)[];
   /** Set if the entries have source lines. */

@@ -20,6 +20,18 @@ export function allowedClasses(chaos: Chaos): readonly FaultClass[] {
   return faultClasses.filter((name) => chaos === 'everything' || chaos.includes(name));
 }
 
+/** The fault classes that `chaos` enables, and that the system of the scenario can have. */
+export function classesOf({ chaos = 'everything', programs, upgrade }: SystemAndChaos): readonly FaultClass[] {
+  const applies = (name: FaultClass) => programs !== undefined || appliesToProtocol(name, upgrade !== undefined);
+  return allowedClasses(chaos).filter(applies);
+}
+
+interface SystemAndChaos {
+  readonly chaos?: Chaos | undefined;
+  readonly programs?: readonly unknown[] | undefined;
+  readonly upgrade?: string | undefined;
+}
+
 /**
  * A protocol has no browser tabs and no callback of an application, and its ordinary power loss already keeps only what
  * POSIX guarantees. It receives no signals, so its only deploy is an upgrade.

@@ -7,13 +7,19 @@ import { errorAt, type ScenarioError } from './errors.ts';
 import { wordOf } from './faults/print.ts';
 import { targetsOf } from './rule-targets.ts';
 import { fileSchema } from './schema.ts';
-import type { Path } from './source.ts';
+import { type Path, readSource, SourceDocument } from './source.ts';
 import type { Source } from './stated.ts';
 import type { ProgramPlan, Target, UncheckedScenario } from './types.ts';
 import { joinShortened } from './values/fields.ts';
 import { restrictedKeys } from './values/system-kind.ts';
 import type { Issue } from './values/units.ts';
 import { didYouMean, nearest } from './values/wording.ts';
+
+/** For a scenario that is not loaded yet, and may be invalid. */
+export function hasPrograms({ file, text }: { readonly file: string; readonly text: string }): boolean {
+  const source = readSource(text, file);
+  return source instanceof SourceDocument && (source.has(['programs']) || source.has(['compose']));
+}
 
 /** A scenario needs programs or a protocol. */
 export function checkProgramsOrProtocol(source: Source): readonly ScenarioError[] {

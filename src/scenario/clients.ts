@@ -55,8 +55,13 @@ export function devicesOf(name: string, programs: Programs): readonly string[] {
 }
 
 /** Counts the instances of all client programs. An instance that hosts several virtual users counts once. */
-export function clientInstancesOf(programs: NonNullable<Programs>): number {
+export function clientInstancesOf(programs: Programs = []): number {
   return programs.reduce((sum, { nodes, clients }) => sum + Math.min(nodes.length, clients.length), 0);
+}
+
+/** The most clients that a case can have. A protocol makes as many as the case needs. */
+export function maxClientsOf(programs: Programs): number {
+  return programs?.reduce((sum, { clients }) => sum + clients.length, 0) ?? Number.POSITIVE_INFINITY;
 }
 
 /** Builds the error for an unknown client name. `clients` is the value of `topology.clients`. */

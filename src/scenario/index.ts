@@ -26,7 +26,7 @@ export {
   withCase,
   withOnlyFaults,
 } from './case.ts';
-export { allowedClasses, appliesToProtocol } from './chaos.ts';
+export { classesOf } from './chaos.ts';
 export type { KnownNames, ParseOptions, ProtocolNames } from './check-names.ts';
 export { clientInstancesOf, clientName, clientNumber } from './clients.ts';
 export { rolePairs } from './environment.ts';

@@ -17,12 +17,14 @@ import { fileStemOf } from './failures/file-names.ts';
 import { type Regression, regressionExpectation } from './failures/regressions.ts';
 import { variationCount, variationSeed } from './failures/variations.ts';
 import type { Job, JobRunner, PlannedRun } from './job.ts';
-import { type JobOptions, Jobs, type PlanListener } from './jobs.ts';
+import type { JobOptions, Jobs, PlanListener } from './jobs.ts';
 import { Deadline, nowMs } from './load/deadline.ts';
 import { fingerprintOf } from './load/fingerprint.ts';
 import type { PreparedScenario, ScenarioInput } from './load/prepare.ts';
 import { maskedSettingsOf } from './load/system-parts.ts';
+import { PlanJobs } from './plan-jobs.ts';
 import { emptyReportOf, type Report, type Suite, unsharded } from './report.ts';
+import { SeedJobs, seedCountOf } from './seed-jobs.ts';
 import { type SeedListener, SeedLoop, type SeedLoopOptions, type SuiteSearch } from './seed-loop.ts';
 import { type ShrinkListener, shrinkBudget, shrinkFailures } from './shrink-failures.ts';
 import { testedCodeOf } from './tested-code.ts';
@@ -102,9 +104,7 @@ const minDrawingMs = 2_000;
 export async function explore(plan: ExplorePlan, given: ExplorationOptions): Promise<Report> {
   const startedMs = nowMs();
   const { regressions, scenarios, base } = plan;
-  const jobs = scenarios.map(
-    ({ prepared, runs }, nth) => new Jobs(regressions.length + nth, prepared, { ...given, seeds: runs ?? given.seeds }),
-  );
+  const jobs = scenarios.map((scenario, nth) => jobsOfScenario(regressions.length + nth, scenario, given));
   const searches = searchesOf(plan, jobs, given);
   const pool = openPool(sourcesOf(plan, given.workers), given);
   try {
@@ -131,6 +131,12 @@ export async function explore(plan: ExplorePlan, given: ExplorationOptions): Pro
   } finally {
     await Promise.all([pool.close(), base?.close()]);
   }
+}
+
+function jobsOfScenario(suite: number, { prepared, runs }: ExploredScenario, given: JobOptions): Jobs {
+  const options = { ...given, seeds: runs ?? given.seeds };
+  const count = seedCountOf(prepared, options);
+  return count === undefined ? new PlanJobs(suite, prepared, options) : new SeedJobs(suite, prepared, options, count);
 }
 
 function searchesOf(plan: ExplorePlan, jobs: readonly Jobs[], options: ExplorationOptions): readonly SuiteSearch[] {
@@ -292,7 +298,7 @@ function reportOf(plan: ExplorePlan, all: readonly Jobs[], loop: SeedLoop, optio
     return {
       ...report,
       plan: jobs?.results(order.lastJobOf(suite)) ?? null,
-      notStarted: isOnlyLimitedByTime ? (jobs?.notTaken ?? report.notStarted) : 0,
+      notStarted: isOnlyLimitedByTime ? (jobs?.untakenCount ?? report.notStarted) : 0,
       isAborted: setupError !== undefined,
       code: options.hashesCode ? testedCodeOf(prepared, filesRead) : null,
     };

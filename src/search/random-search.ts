@@ -4,8 +4,8 @@
  */
 
 import { optionTexts } from '../base/option-texts.ts';
+import type { System } from '../run/index.ts';
 import { InputError } from '../scenario/errors.ts';
-import type { Scenario } from '../scenario/index.ts';
 import { randomStage } from './plan/index.ts';
 
 export const randomSearchRuns = { smoke: 300, default: 5_000 };
@@ -18,15 +18,15 @@ export interface RandomSearch {
 }
 
 /**
- * Returns undefined for programs, and for a scenario without `chaos`. `tests` has the values of `--test`.
+ * Returns undefined for a system with a test plan, and for a scenario without `chaos`. `tests` has the values of `--test`.
  *
  * @throws InputError if `tests` names a test of a plan.
  */
 export function randomSearchOf(
-  { chaos, programs }: Scenario,
+  { scenario, code }: System,
   tests: readonly string[] = ['smoke', randomStage],
 ): RandomSearch | undefined {
-  if (chaos === undefined || programs !== undefined) return undefined;
+  if (scenario.chaos === undefined || code.cost.needsPlan) return undefined;
   const unknown = tests.find((name) => name !== 'smoke' && name !== randomStage);
   if (unknown !== undefined)
     throw InputError.of(

@@ -65,7 +65,7 @@ export interface SuiteSearch {
   readonly filesRead: Set<string>;
   /** The error of its earliest job. A suite with an error gets no more runs. */
   setupError?: { readonly jobIndex: number; readonly error: ScenarioError } | undefined;
-  /** Only for programs: the first job of this command. Other jobs wait for it, because it may show an error in the setup. */
+  /** Only if the system has a startup: the first job of this command. Other jobs wait for it, because it may show an error in the setup. */
   firstJob?: Promise<unknown>;
   /** The failing seeds since the last new entry. Set only if the suite stops at `maxRepeats` of them. */
   repeats?: number;
@@ -134,7 +134,7 @@ export class SeedLoop {
     const runJob = () => job.run(this.#runnerOf(worker, job, finished));
     this.order.start(job);
     // The jobs of a plan already wait for its profile.
-    if (search.prepared.scenario.programs === undefined || search.hasPlan) await runJob();
+    if (!search.prepared.code.hasStartup || search.hasPlan) await runJob();
     else if (search.firstJob !== undefined) await search.firstJob.then(() => search.setupError ?? runJob());
     else {
       search.firstJob = runJob();

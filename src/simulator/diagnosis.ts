@@ -4,6 +4,7 @@
  */
 import type { ErrorOrigin } from '../contract/finding-key.ts';
 import type { NodeId, Violation } from '../contract/index.ts';
+import type { SimNode, SimNodes } from './nodes/node.ts';
 
 export interface Symptom<Cause extends string = string> {
   readonly cause: Cause;
@@ -66,6 +67,8 @@ export interface Diagnosis {
   /** The cause behind a symptom, if one is known, and the output that may show it. */
   explain(symptom: Symptom): { readonly root?: Symptom<RootCause> | undefined; readonly output: readonly NodeOutput[] };
   lastOutput(): readonly NodeOutput[];
+  /** Says what the nodes of an unfinished run are doing. */
+  activities(nodes: SimNodes, standbyNodes: readonly SimNode[]): readonly string[];
   /** The name of the code on a node, and the error that it last ended with. */
   lastExitOf(node: string | undefined): { readonly name: string; readonly error: string } | undefined;
   /** Undefined unless a misuse of tutti's API by this node is a mistake in the scenario. */
@@ -137,6 +140,7 @@ export const noDiagnosis: Diagnosis = {
   findCrashLoop: () => undefined,
   explain: () => ({ output: [] }),
   lastOutput: () => [],
+  activities: () => [],
   lastExitOf: () => undefined,
   explainMisuse: () => undefined,
   findBrokenClient: () => undefined,
@@ -147,3 +151,11 @@ export const noDiagnosis: Diagnosis = {
   failedCommandCount: () => 0,
   remarks: () => ({ warnings: [], crashes: [] }),
 };
+
+const maxNames = 3;
+
+/** Such as `c1, c2, c3 and 5 more`. */
+export function namesOf(nodes: readonly SimNode[]): string {
+  const names = nodes.slice(0, maxNames).map(({ name }) => name);
+  return `${names.join(', ')}${nodes.length > maxNames ? ` and ${nodes.length - maxNames} more` : ''}`;
+}

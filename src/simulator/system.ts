@@ -1,6 +1,7 @@
 /**
  * Everything that the engine knows about the code that it runs. `protocolSystem` adapts a protocol to it, and
- * `programSystem` the programs of a scenario. The type is internal.
+ * `programSystem` the programs of a scenario. Other code never asks which of the two it has: each field here says one
+ * thing in which systems differ. The type is internal.
  */
 import type { ContractViolation, DiskReader, NodeId, Protocol, Topology } from '../contract/index.ts';
 import type { Diagnosis } from './diagnosis.ts';
@@ -40,6 +41,29 @@ export interface SystemUnderTest extends Declarations {
   readonly violationsAtLoad?: readonly ContractViolation[];
   /** Its handlers wait for other threads, and enforce the limit of CPU time on those. */
   readonly enforcesHandlerLimit?: boolean;
+  /**
+   * Its nodes take time to boot and log in, and a mistake in the setup can prevent that. So the first run of a command
+   * checks the setup, and reports its progress.
+   */
+  readonly hasStartup?: boolean;
+  /**
+   * Its code writes bytes to sockets, and a kernel makes the packets. The bytes may split or compress a message's id.
+   * Otherwise the code sends each packet itself, as one value.
+   */
+  readonly sendsBytes?: boolean;
+  /** Its output may stop in the middle of a line. Otherwise each print is a complete line. */
+  readonly printsStream?: boolean;
+  /** Its processes may show their variables in `state()`. */
+  readonly showsStates?: boolean;
+  /** The checker can find a message in the values that its nodes store. */
+  readonly hasReadableStorage?: boolean;
+  /** It has a next version for the fault `upgrade`. */
+  readonly isUpgradable?: boolean;
+  /** The arguments of an operator's command can make it run other code, so a failure file must not choose them. */
+  readonly argumentsMayCarryCode?: boolean;
+  /** The text of a probe message. Without it, a probe is as long as a usual message. */
+  readonly probeText?: string;
+  readonly advice: Advice;
   /** The values to mask in the reports of a run that has read these files, and sent these credentials. Without it, nothing is masked. */
   readonly findCredentials?: ((filesRead: Iterable<string>, sent?: Iterable<string>) => readonly string[]) | undefined;
   /** The likely cause, on this machine, of a run that does not repeat. */
@@ -54,10 +78,23 @@ export interface SystemUnderTest extends Declarations {
   readonly sources?: SourceFinder | undefined;
   /** The next version of a protocol. The other declarations then hold for both versions. */
   readonly nextVersion?: Declarations | undefined;
+  /** Whether a run cannot go on after a violation of this check. */
+  endsRunAt(check: string): boolean;
+  /** Whether a violation of this check is an ordinary crash of one node, and no breach of the contract. */
+  isCrash(check: string): boolean;
   /** The system for one execution, without state from earlier ones. @throws SetupError */
   instantiate(options: InstanceOptions): SystemUnderTest;
   /** Each execution calls this once, so the result may hold state of the run. */
   layout(topology: SystemTopology, needMachines?: NeededMachines): SystemLayout;
+}
+
+/** The remedies that depend on the API against which the code is written. */
+export interface Advice {
+  /** For a server that makes a report which only a client may make. */
+  readonly onClientReportOfServer?: string;
+  readonly onFailedSend?: (mayBeRefused: boolean) => string;
+  /** For a run that has printed nothing. */
+  readonly onNoOutput?: string;
 }
 
 export interface SystemTopology extends Topology {
@@ -79,6 +116,17 @@ export interface InstanceOptions {
 export interface RunCost {
   /** A search gives up a run after this long. Undefined if `limits.events` ends every run within minutes. */
   readonly timeoutMs: number | undefined;
+  /**
+   * A search can afford only hundreds of runs, so `chaos` profiles the system and builds a test plan. Otherwise it draws
+   * thousands of random worlds.
+   */
+  readonly needsPlan: boolean;
+  /** The estimated CPU time of one event. */
+  readonly eventUs: number;
+  /** The same in a run that keeps its trace and its random decisions. */
+  readonly recordedEventUs: number;
+  /** Of a long run, a trace has so many events on each side of the finding, and of the send of each of its messages. */
+  readonly nearEvents: number;
   /**
    * Every run keeps its trace, and the headlines of its findings use it. False if tracing costs more than repeating the few runs
    * whose timeline is needed: it slows a protocol by a sixth.

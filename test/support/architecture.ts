@@ -4,6 +4,7 @@
  * may be. It reads syntax alone: no types, no resolution. What it cannot see (an alias of a
  * banned global, say) the guard catches when the code runs.
  */
+import { readdirSync, readFileSync } from 'node:fs';
 import { posix } from 'node:path';
 import { type Expression, type Program, parseSync, Visitor } from 'oxc-parser';
 import { getOrCreate } from '../../src/base/maps.ts';
@@ -12,6 +13,14 @@ import { getOrCreate } from '../../src/base/maps.ts';
 export interface SourceFile {
   readonly path: string;
   readonly text: string;
+}
+
+export function sourcesIn(folder: string): SourceFile[] {
+  return readdirSync(folder, { recursive: true, encoding: 'utf8' })
+    .map((name) => `${folder}/${name.replaceAll('\\', '/')}`)
+    .filter((path) => /\.tsx?$/.test(path))
+    .sort()
+    .map((path) => ({ path, text: readFileSync(path, 'utf8') }));
 }
 
 /** One broken rule. `rule` is one of `imports`, `packages`, `bans`, `length`, `comments`, `names`, `syntax`. */

@@ -26,7 +26,16 @@ export function reportOf(steps: Steps, given: Partial<Finding>, ofTrace: Partial
   });
   const { event, atUs } = entries.at(-1)!;
   const sources = { textOf: () => 'code\n'.repeat(entries.length) };
-  const trace = { entries, nodes, firstEvent: 0, lastEvent: event, runsPrograms: true, sources, ...ofTrace };
+  const trace = {
+    entries,
+    nodes,
+    firstEvent: 0,
+    lastEvent: event,
+    sendsBytes: true,
+    printsStream: true,
+    sources,
+    ...ofTrace,
+  };
   const key = { name: given.kind ?? 'exit' };
   const finding = { ...violationOf('all-or-nothing/undelivered', 'it fails'), key, event, atUs, ...given };
   const facts = { ...reportedFacts, guarantees: completeGuarantees({}), backlogs: [] };

@@ -7,7 +7,7 @@ import {
   importsByFolder,
   inspect,
   layersIn,
-  type SourceFile,
+  sourcesIn,
   upwardImports,
 } from '../support/architecture.ts';
 
@@ -86,18 +86,10 @@ function exempt(path: string, what: string, because: string): Exemption {
   return { path, what, because };
 }
 
-function sources(folder: string): SourceFile[] {
-  return readdirSync(folder, { recursive: true, encoding: 'utf8' })
-    .map((name) => `${folder}/${name.replaceAll('\\', '/')}`)
-    .filter((path) => /\.tsx?$/.test(path))
-    .sort()
-    .map((path) => ({ path, text: readFileSync(path, 'utf8') }));
-}
-
 const layers = layersIn(readFileSync('src/README.md', 'utf8'));
 
 describe('the architecture', () => {
-  const files = sources('src');
+  const files = sourcesIn('src');
   const { breaches, idle } = inspect(files, layers, exemptions);
 
   it('keeps its rules', () => {

@@ -12,9 +12,9 @@ import { nameOfRun } from '../../run/index.ts';
 import { defaultOptions, type ExplorationOptions } from '../../search/explore.ts';
 import { openBase } from '../../search/gate/base.ts';
 import type { RunRequest } from '../../search/job.ts';
-import { seedCountOf } from '../../search/jobs.ts';
 import { randomSearchRuns } from '../../search/random-search.ts';
 import { isInShard, maxRepeats, type Suite, unsharded } from '../../search/report.ts';
+import { seedCountOf } from '../../search/seed-jobs.ts';
 import type { JudgedReport } from '../../search/verdicts.ts';
 import { setV8Flags } from '../../search/workers/engine-options.ts';
 import type { PlannedInputs } from '../inputs.ts';
@@ -157,7 +157,7 @@ function watchProgress(
   terminal: Terminal,
 ) {
   const { shard = unsharded } = settings;
-  const counts = scenarios.map(({ prepared }) => seedCountOf(prepared.scenario, settings) ?? Number.POSITIVE_INFINITY);
+  const counts = scenarios.map(({ prepared }) => seedCountOf(prepared, settings) ?? Number.POSITIVE_INFINITY);
   const total = counts.reduce((sum, count) => sum + Math.ceil((count - shard.index + 1) / shard.of), 0);
   const runs = Number.isFinite(total) ? total : undefined;
   const progress = new ExplorationProgress({ runs, forMs: settings.forMs }, () => performance.now());

@@ -16,6 +16,7 @@ import {
   isScript,
 } from '../../programs/index.ts';
 import { knownNamesOf } from '../../run/index.ts';
+import { hasPrograms } from '../../scenario/check-programs.ts';
 import { simpleCommandsOf } from '../../scenario/command.ts';
 import { formatError } from '../../scenario/errors.ts';
 import { type ProgramPlan, parseScenario } from '../../scenario/index.ts';
@@ -24,7 +25,6 @@ import { versionsOf } from '../../scenario/programs.ts';
 import { readSource, SourceDocument } from '../../scenario/source.ts';
 import { isPage } from '../../search/load/builds.ts';
 import { readCompose } from '../../search/load/compose.ts';
-import { hasPrograms } from '../../search/load/own-protocol.ts';
 import { skeletons } from './clients.ts';
 import { goBuildOf } from './go.ts';
 import { type NodeVersion, nodeVersionIn } from './node-version.ts';

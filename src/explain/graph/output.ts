@@ -93,7 +93,6 @@ function parseOtherFrame(text: string, pattern: RegExp): StackFrame | undefined 
 
 /** A program may write a line in pieces, as Go does in a panic. A protocol prints complete lines. */
 function linesOf(graph: HopGraph, node: NodeId) {
-  const isProgram = graph.trace.runsPrograms === true;
   const lines: { index: number; line: string }[] = [];
   for (const index of graph.indicesOf(node)) {
     const entry = graph.at(index);
@@ -101,7 +100,7 @@ function linesOf(graph: HopGraph, node: NodeId) {
     const ofCommand = entry.what === 'output' && entry.name !== undefined ? entry.detail : undefined;
     const piece = isObservation(entry, 'printed') ? entry.detail[0] : ofCommand;
     if (piece === undefined) continue;
-    const start = isProgram ? lines.pop() : undefined;
+    const start = graph.trace.printsStream ? lines.pop() : undefined;
     for (const [nth, line] of `${start?.line ?? ''}${piece}`.split('\n').entries())
       lines.push({ index: start?.line && nth === 0 ? start.index : index, line: line.slice(0, maxLineLength) });
   }

@@ -122,7 +122,7 @@ export function chainTo(
  * - Some message reached the program of `to` by a way that tutti could not see.
  */
 export function isObservable(graph: HopGraph, path: MessagePath, from: NodeId, to: NodeId): boolean {
-  if (graph.lacksStartOf(path) || (graph.trace.runsPrograms && !graph.isCompleteFrom(path.sentIndex))) return false;
+  if (graph.lacksStartOf(path) || (graph.trace.sendsBytes && !graph.isCompleteFrom(path.sentIndex))) return false;
   const hides = (each: Transfer) => each.isUnreadable && graph.isAt(each.from, from) && graph.isAt(each.to, to);
   return !blindSpotsOf(graph).has(graph.programOf(to)) && !graph.transfers.some(hides);
 }

@@ -57,9 +57,7 @@ export function joinedTextOf(graph: HopGraph, writes: readonly Transfer[]): stri
 function textOfWrite(graph: HopGraph, write: Transfer): string {
   const { content } = write;
   // The packet of a program is a UDP datagram, which has a decoder.
-  return content instanceof Uint8Array || graph.trace.runsPrograms
-    ? textOf(graph, write)
-    : packetTextOf(graph, content);
+  return content instanceof Uint8Array || graph.trace.sendsBytes ? textOf(graph, write) : packetTextOf(graph, content);
 }
 
 function describeEmpty({ content }: Transfer): string {

@@ -21,15 +21,13 @@ export class RunLog implements Tracer {
   /** Lines that have no newline yet, keyed by node and then by writer. They are in `#entries` too. */
   readonly #unfinished = new Map<NodeId, Map<string, RunLogEntry>>();
   readonly #booted = new Set<NodeId>();
-  /**
-   * True for a protocol, where each print is a complete line. A program's output is a stream that may stop mid-line.
-   */
+  /** Whether each print is a complete line. */
   readonly #printsLines: boolean;
   #lastKill: RunLogEntry | undefined;
   #hasFault = false;
 
-  constructor({ system: { scenario } }: Pick<RunOptions, 'system'>) {
-    this.#printsLines = scenario.programs === undefined;
+  constructor({ system: { code } }: Pick<RunOptions, 'system'>) {
+    this.#printsLines = !code.printsStream;
   }
 
   /** In the order of events. */

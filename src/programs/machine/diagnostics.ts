@@ -5,7 +5,7 @@ import type { ErrorOrigin } from '../../contract/finding-key.ts';
 import { changeKinds, type MessageId, type NodeId, type RoomId, type Violation } from '../../contract/index.ts';
 import { commandNameOf } from '../../scenario/command.ts';
 import type { ReadyCheck } from '../../scenario/types.ts';
-import type { ProgramStatus } from '../../simulator/index.ts';
+import type { ProgramFacts, ProgramStatus } from '../../simulator/index.ts';
 import { type ChildCrash, ChildCrashes } from './child-crashes.ts';
 import type { ChildDeath, Exit, Refusal } from './guest.ts';
 import { LastWords, quotable } from './last-words.ts';
@@ -302,5 +302,10 @@ export class Diagnostics implements ProgramStatus {
   endedForGood(exit: Crash): void {
     this.finalExit = exit;
     if (this.exitCause !== undefined) this.childCrashes.dropLatest();
+  }
+
+  facts(): ProgramFacts {
+    const { name, handledRequests, timersUs, isReady, isRunning, isReceiver } = this;
+    return { name, handledRequests, timersUs, isReady, isRunning, isReceiver };
   }
 }

@@ -69,6 +69,8 @@ export interface NemesisOptions extends FaultContextOptions {
   /** `earliestEndUs` counts from the start of the workload here. */
   readonly adversary?: Pick<AdversaryOptions, 'settings' | 'model' | 'earliestEndUs' | 'broadcastOf' | 'perform'>;
   readonly eventNames?: EventNames | undefined;
+  /** If set, a trigger that waits for sent data waits for a write to a socket. */
+  readonly sendsBytes?: boolean | undefined;
   /** Maps the name of an event in this run to the name that recorded faults use for it. */
   readonly translate?: IdTranslation | undefined;
 }
@@ -134,8 +136,7 @@ export class Nemesis {
     this.#context = new FaultContext(options, () => this.onChange());
     this.#chaosEndUs = options.chaosEndUs;
     this.#faultCounts = rules.map(() => 0);
-    const hasPrograms = options.simulator.participants.some(({ spec }) => spec.program !== undefined);
-    this.#triggers = new Triggers(rules, (target, node) => this.matchesTarget(target, node), hasPrograms);
+    this.#triggers = new Triggers(rules, (target, node) => this.matchesTarget(target, node), options.sendsBytes);
     this.#eventNames = options.eventNames;
     this.#translate = options.translate;
     this.#watchesStartup = rules.some(({ isInStartup }) => isInStartup);

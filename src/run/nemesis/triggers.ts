@@ -44,15 +44,15 @@ const topics = {
   received: 'receive',
 };
 
-function topicOfPattern(pattern: EventPattern, hasPrograms: boolean): string {
-  if (hasPrograms && awaitsWrite(pattern)) return 'socket';
+function topicOfPattern(pattern: EventPattern, sendsBytes: boolean): string {
+  if (sendsBytes && awaitsWrite(pattern)) return 'socket';
   return pattern.kind === 'observed' ? pattern.name : topics[pattern.kind];
 }
 
 export class Triggers {
   readonly #rules: readonly FaultRule[];
   readonly #matchesTarget: MatchesTarget;
-  readonly #hasPrograms: boolean;
+  readonly #sendsBytes: boolean;
   /** Matching events so far, by rule. */
   readonly #matchCounts: number[];
   /** The fault rules that may inject only `between` a start event and an end event, and whose window is now open. */
@@ -63,11 +63,11 @@ export class Triggers {
    */
   readonly #rulesByTopic = new Map<string | undefined, Set<number>>();
 
-  constructor(rules: readonly FaultRule[], matchesTarget: MatchesTarget, hasPrograms: boolean) {
+  constructor(rules: readonly FaultRule[], matchesTarget: MatchesTarget, sendsBytes = false) {
     this.#rules = rules;
     this.#matchesTarget = matchesTarget;
     this.#matchCounts = rules.map(() => 0);
-    this.#hasPrograms = hasPrograms;
+    this.#sendsBytes = sendsBytes;
     for (const rule of rules.keys()) this.reset(rule);
   }
 
@@ -75,7 +75,7 @@ export class Triggers {
   reset(rule: number): void {
     this.#matchCounts[rule] = 0;
     for (const pattern of patternsOf(itemAt(this.#rules, rule).timing))
-      getOrCreate(this.#rulesByTopic, topicOfPattern(pattern, this.#hasPrograms), () => new Set()).add(rule);
+      getOrCreate(this.#rulesByTopic, topicOfPattern(pattern, this.#sendsBytes), () => new Set()).add(rule);
   }
 
   /** Returns false if the rule may inject only `between` two events, and that window is currently closed. */

@@ -36,9 +36,9 @@ export class HistoryReader implements Property {
   start(stuckNodes: readonly NodeId[], readRooms: ReadonlySet<RoomId>): void {
     const { simulator, checker, guarantees, requests } = this.#context;
     this.#hasStarted = true;
-    const isOfPrograms = simulator.standbyNodes.length > 0;
+    const hasFreshClients = simulator.standbyNodes.length > 0;
     const hasRead = requests.performed.some(({ operation }) => operation.kind === 'read');
-    if (isOfPrograms && guarantees.history === 'none' && !hasRead) return;
+    if (hasFreshClients && guarantees.history === 'none' && !hasRead) return;
     const rooms = [...checker.messages.rooms.values()].filter(({ name }) => !readRooms.has(name));
     const readers = rooms.flatMap((room) => this.#drawMember(room, stuckNodes) ?? []);
     const first = this.#nextRead;

@@ -50,12 +50,9 @@ interface Waiting {
   readonly unacknowledged: readonly Receiver[];
 }
 
-/**
- * For real programs, probe messages have the usual message size, because a service that accepts only shorter messages
- * has not recovered.
- */
-export function probeTextOf({ programs, workload }: Scenario): string {
-  return programs === undefined ? 'still there?' : messageBody(0, Math.min(usualBodyBytes, workload.sizeBytes.max));
+/** Has the usual size of a message, because a service that accepts only shorter messages has not recovered. */
+export function usualProbeText({ workload }: Scenario): string {
+  return messageBody(0, Math.min(usualBodyBytes, workload.sizeBytes.max));
 }
 
 /**

@@ -4,16 +4,10 @@
  */
 import type { Checker } from '../../checker/index.ts';
 import type { MessageId, NodeId, Outcome } from '../../contract/index.ts';
-import type { Simulator } from '../../simulator/index.ts';
+import { isPacketOfKind, type Simulator } from '../../simulator/index.ts';
 
 /** `default` is the round-trip time that is assumed until one has been measured. `max` caps the measured value. */
 const tripsUs = { default: 10_000, max: 1_000_000 };
-
-/**
- * Only these packets indicate a new connection. A kernel also sends other packets for old connections, even if the
- * process is gone.
- */
-const openingKinds = ['syn', 'syn-ack', 'udp'];
 
 export class ScriptWatch {
   /** Called at each answer, and when an awaited node connects. */
@@ -47,7 +41,7 @@ export class ScriptWatch {
     });
     this.#simulator.watchPackets((from, _to, { kind }) => {
       if (!this.connectedUs.has(from)) return;
-      if (this.#simulator.node(from).spec.program !== undefined && !openingKinds.includes(kind)) return;
+      if (!isPacketOfKind(this.#simulator.node(from).spec, 'opening', kind)) return;
       this.connectedUs.set(from, this.#simulator.nowUs);
       this.onEvent();
     });

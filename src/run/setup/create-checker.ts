@@ -97,7 +97,7 @@ export function createChecker(
       deadlines: scenario.deadlines,
       guarantees: scenario.guarantees,
       model: scenario.model,
-      mayAllRestart: mayAllRestart(scenario, layout),
+      mayAllRestart: system.hasReadableStorage === true && mayAllRestart(scenario, layout),
       observes: observationsOf(system),
       hasFixedMembers: system.hasFixedMembers,
       hasConsecutivePositions: system.positions !== 'sparse',
@@ -112,6 +112,8 @@ export function createChecker(
     hasWrongClocks: hasWrongClocks(scenario),
     dependenciesOf: layout.dependenciesOf,
     userOf: (node) => layout.nodeId(itemAt(devicesOf(itemAt(nodes, node - 1).name, scenario.programs), 0)),
+    isCrash: system.isCrash,
+    adviceOnFailedSend: system.advice.onFailedSend,
     programs: [undefined, ...layout.nodes.map(({ program }) => program?.name)],
     properties: (system.properties ?? []).map((factory) =>
       safePropertyFactory(factory, (violation) => contractViolations.report(0, violation)),
@@ -130,8 +132,8 @@ export function createChecker(
 }
 
 /** A reliable server never restarts, so it may keep messages in its memory. */
-function mayAllRestart({ programs, model }: RunSetup['scenario'], { nodes }: Layout): boolean {
-  if (programs !== undefined || model.failures !== 'crash-recovery') return false;
+function mayAllRestart({ model }: RunSetup['scenario'], { nodes }: Layout): boolean {
+  if (model.failures !== 'crash-recovery') return false;
   const all = nodes.filter(({ role, isPeer }) => role !== 'client' || isPeer).map((spec) => ({ spec }));
   return mayFail(all, all, model.faulty);
 }

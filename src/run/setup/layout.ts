@@ -11,6 +11,7 @@ import {
   type Topology,
 } from '../../contract/index.ts';
 import { locatedActions } from '../../scenario/actions.ts';
+import { maxClientsOf } from '../../scenario/clients.ts';
 import { kindOf } from '../../scenario/faults/index.ts';
 import { type Case, faultsOf, type Scenario, targetsOf } from '../../scenario/index.ts';
 import type { Target } from '../../scenario/types.ts';
@@ -166,7 +167,7 @@ export function checkDrawnValues({ settings, topology }: Case, system: SystemUnd
 /** @throws SetupError if the sizes of a case leave out a member or all senders, or need clients that no program has. */
 export function checkClients({ topology, workload, programs }: Scenario): void {
   const { clients, rooms } = topology;
-  const available = programs?.reduce((sum, program) => sum + program.clients.length, 0) ?? clients;
+  const available = maxClientsOf(programs);
   if (clients > available)
     throw new SetupError(`the case needs ${clients} clients, but the programs have ${available}`, [
       'topology',

@@ -24,8 +24,27 @@ export interface ProtocolOrigin {
   readonly newSourceFinder?: (() => SourceFinder) | undefined;
 }
 
-/** A protocol's run takes only milliseconds, and executes in the calling thread. */
-const cost: RunCost = { timeoutMs: undefined, keepsTrace: false, startsThreads: false };
+/** A protocol's run takes only milliseconds, and executes in the calling thread. Measured with the shipped protocols. */
+const cost: RunCost = {
+  timeoutMs: undefined,
+  needsPlan: false,
+  eventUs: 10,
+  recordedEventUs: 40,
+  nearEvents: 2_500,
+  keepsTrace: false,
+  startsThreads: false,
+};
+
+/** The capabilities that all protocols have. */
+const traits = {
+  cost,
+  showsStates: true,
+  hasReadableStorage: true,
+  probeText: 'still there?',
+  advice: { onNoOutput: 'a protocol prints with host.observe.printed(text)' },
+  endsRunAt: () => false,
+  isCrash: () => false,
+} satisfies Partial<SystemUnderTest>;
 
 /** The CPU time limit for instantiating a protocol. */
 const timeLimitMs = 10_000;
@@ -40,7 +59,7 @@ export function protocolSystem(protocol: Protocol, module: ProtocolOrigin = {}):
   const { reloadProtocol, contractViolations = [] } = module;
   const adapt = (instance: Protocol, instanceForProcess?: () => Protocol): SystemUnderTest => ({
     ...instance,
-    cost,
+    ...traits,
     sometimes: instance.sometimes ?? [],
     quiescence: instance.neverQuiescent === true ? undefined : instance,
     violationsAtLoad: contractViolations,

@@ -4,8 +4,8 @@
  */
 import { defined } from '../../base/assert.ts';
 import { formatDuration } from '../../scenario/index.ts';
+import { namesOf } from '../../simulator/diagnosis.ts';
 import type { ClientSetup, Diagnosis, SimNode, Simulator } from '../../simulator/index.ts';
-import { namesOf } from '../activities.ts';
 import type { Coroutine } from '../coroutine.ts';
 import type { StuckSymptom } from '../stuck.ts';
 

@@ -29,6 +29,7 @@ export function withNextVersion(first: SystemUnderTest, next: SystemUnderTest): 
     ...(heartbeats && { heartbeats }),
     ...((first.commands ?? next.commands) && { commands: commandsOfBoth(first.commands, next.commands) }),
     nextVersion: next,
+    isUpgradable: true,
     settings: settingsOfBoth(first.settings, next.settings),
     mutants: { ...next.mutants, ...first.mutants },
     // Only the next version's property can know the reports of both.
@@ -148,9 +149,9 @@ export function findDifferenceOfVersions(first: Protocol, next: Protocol): Issue
   return { problem: 'the next version has no `diskReader`, but the first has one', remedy };
 }
 
-/** @throws SetupError if a fault upgrades a protocol that has no next version. The parser checks programs. */
-export function checkUpgrades(scenario: Scenario, { name, nextVersion }: SystemUnderTest): void {
-  if (scenario.programs !== undefined || nextVersion !== undefined) return;
+/** @throws SetupError if a fault upgrades a protocol that has no next version. */
+export function checkUpgrades(scenario: Scenario, { name, isUpgradable }: SystemUnderTest): void {
+  if (isUpgradable) return;
   for (const [{ verb }, path] of locatedActions(scenario, 'faults')) {
     if (verb !== 'upgrade') continue;
     const remedy = 'Add `upgrade: ./next-version.ts` beside `protocol`; to restart the same version, use `crash`';

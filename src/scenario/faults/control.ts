@@ -20,7 +20,16 @@ export interface FaultTarget {
   readonly name: string;
   readonly spec: Pick<
     SimNodeSpec,
-    'role' | 'isFixedLeader' | 'tier' | 'isReliable' | 'shard' | 'isPeer' | 'rooms' | 'program' | 'stop'
+    | 'role'
+    | 'isFixedLeader'
+    | 'tier'
+    | 'isReliable'
+    | 'allowsStatedFaults'
+    | 'shard'
+    | 'isPeer'
+    | 'rooms'
+    | 'program'
+    | 'stop'
   >;
   readonly state: 'up' | 'paused' | 'down';
   readonly incarnation: number;

@@ -5,7 +5,7 @@ import { isInProject, projectOf, realPathOf } from '../../base/files/project.ts'
 import { toolVersion } from '../../base/installation/version.ts';
 import { describeMachine, nodeVersionPattern, ownNodeName } from '../load/builds.ts';
 import { type ChangedEntry, changedEntries, changedFiles, hashOfFile } from '../load/fingerprint.ts';
-import { type PreparedScenario, protocolFilesOf } from '../load/prepare.ts';
+import type { PreparedScenario } from '../load/prepare.ts';
 import { isOfSystem, partHashesOf, sizesOf } from '../load/system-parts.ts';
 import { type Failure, failureFormat, type SavedRun } from './failure.ts';
 import { isLeftToScenario, recordedPartsOf } from './migration.ts';
@@ -73,9 +73,7 @@ export function isOfOtherTutti(recorded: Pick<Failure, 'format' | 'toolVersion'>
 }
 
 /** A built-in protocol is a part of tutti. Another tutti may compile even the same source differently, which is no fix. */
-function hasOtherFingerprint(failure: Recording, prepared: PreparedScenario): boolean {
-  const { folder, fingerprint } = prepared;
-  const isBuiltIn = folder === undefined && fingerprint !== '' && protocolFilesOf(prepared).length === 0;
+function hasOtherFingerprint(failure: Recording, { fingerprint, isBuiltIn }: PreparedScenario): boolean {
   return failure.fingerprint !== fingerprint && !(isBuiltIn && isOfOtherTutti(failure));
 }
 

@@ -184,9 +184,9 @@ function requireRecordedPrograms(runFile: RunFile, { scenario, file }: PreparedS
   throw errorIn(runFile, ['parts', gone], `${file} no longer has the program "${name}"`, remedy);
 }
 
-/** A program's command gets its arguments as environment variables, and one such as `BASH_ENV` can carry code. */
-function requireStatedArguments(runFile: RunFile, { scenario, file }: PreparedScenario): void {
-  if (scenario.programs === undefined) return;
+/** A failure file is untrusted, so it must not bring code in the arguments of a command. */
+function requireStatedArguments(runFile: RunFile, { scenario, code, file }: PreparedScenario): void {
+  if (!code.argumentsMayCarryCode) return;
   const { case: given, found, attack } = runFile.failure;
   const stated = commandsWithArguments(scenario);
   const recorded = [given, found?.case, attack].flatMap((each) => (each ? commandsWithArguments(each) : []));

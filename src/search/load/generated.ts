@@ -35,9 +35,10 @@ export function chaosOf({ code, scenario, statedKeys }: Source, onProgress?: OnP
  * @throws SetupError if the scenario does not fit its system.
  */
 export function caseOfSeed(prepared: Source, seed: string, hooks: ProfilingHooks = {}): Case {
-  const { scenario } = prepared;
+  const { scenario, code } = prepared;
   if (scenario.chaos === undefined) return caseOf(scenario, seed);
-  return chaosOf(prepared, hooks.onProgress).randomRun(seed, scenario.programs && profileOf(prepared, hooks));
+  const profile = code.cost.needsPlan ? profileOf(prepared, hooks) : undefined;
+  return chaosOf(prepared, hooks.onProgress).randomRun(seed, profile);
 }
 
 interface ProfilingRun {

@@ -38,11 +38,6 @@ export function isProtocolModule(file: string): boolean {
   return /\.m?[jt]s$/.test(file);
 }
 
-export function hasPrograms({ file, text }: ScenarioInput): boolean {
-  const source = readSource(text, file);
-  return source instanceof SourceDocument && (source.has(['programs']) || source.has(['compose']));
-}
-
 /** Loads the protocol file that the scenario names, if any. @throws InputError if it cannot be loaded. */
 export function loadOwnProtocol(input: ScenarioInput): OwnProtocol {
   const own = findOwnProtocol(input);

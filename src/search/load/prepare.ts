@@ -69,8 +69,12 @@ export interface PreparedScenario extends ParsedScenario, System {
   readonly file: string;
   /** The file that the user has written. Undefined for a scenario that was given as text or data. */
   readonly scenarioFile: string | undefined;
-  /** The base folder of the paths in the scenario. Undefined if the scenario runs a protocol. */
+  /** The base folder of the files that its runs read. Undefined if they can read no real file. */
   readonly folder: string | undefined;
+  /** The parts of the scenario that define the code, by key, such as `programs.db`. They may contain secrets. */
+  readonly codeParts: readonly (readonly [string, unknown])[];
+  /** Whether all of the code is a part of tutti. */
+  readonly isBuiltIn: boolean;
   /** Returns each binary and container image that the scenario runs, by name. Reads the files to hash them. */
   binaries(): ReadonlyMap<string, Build>;
   /**
@@ -212,7 +216,10 @@ export function prepare(
   };
 }
 
-type LoadedSystem = Pick<PreparedScenario, 'code' | 'fingerprint' | 'folder' | 'binaries' | 'warnings'>;
+type LoadedSystem = Pick<
+  PreparedScenario,
+  'code' | 'fingerprint' | 'folder' | 'codeParts' | 'isBuiltIn' | 'binaries' | 'warnings'
+>;
 type ScenarioFile = Pick<PreparedScenario, 'errorAt' | 'file' | 'scenario' | 'services' | 'sets'> & {
   readonly folder: string;
 };
@@ -230,7 +237,14 @@ function loadedProtocol(
     return { code, fingerprint: module?.fingerprint ?? builtInProtocolFingerprint(version.name) };
   };
   const first = load(protocol, chosen);
-  const loaded = { ...first, folder: undefined, binaries: () => new Map(), warnings: [] };
+  const loaded = {
+    ...first,
+    codeParts: [['protocol', protocol.name]] as const,
+    isBuiltIn: first.fingerprint !== '' && files.length === 0,
+    folder: undefined,
+    binaries: () => new Map(),
+    warnings: [],
+  };
   if (nextVersion === undefined) return loaded;
   const next = load(nextVersion.protocol, nextVersion);
   const fingerprint = first.fingerprint && fingerprintOf([[first.fingerprint, next.fingerprint]]);
@@ -280,6 +294,8 @@ function loadedPrograms(
       },
       fingerprint: programsFingerprint(programs, source.folder, source.services),
       folder: source.folder,
+      codeParts: programs.map((plan) => [`programs.${plan.name}`, plan]),
+      isBuiltIn: false,
       binaries: () => buildsOf(programs, source.folder),
       warnings: [
         ...(source.services?.warnings ?? []),

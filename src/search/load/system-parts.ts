@@ -54,18 +54,18 @@ function sectionOf(key: string): string {
  * if `--set` has changed it, because a replay runs without that option, and would take the difference for an edit.
  */
 export function partHashesOf(prepared: PreparedScenario, readEnv?: EnvReader): Record<string, string> {
-  const { scenario, mutant, code, services, folder, sets } = prepared;
+  const { scenario, mutant, code, codeParts, services, folder, sets } = prepared;
   const { seed, pins, topology, settings, tests, lastMessageNumber, ...stated } = caseOf(scenario);
   const ofCase = { ...stated, workload: hashedPartOf(stated.workload), operations: scenario.operations };
   // A hash of a password would let anyone test guesses.
   const secrets = lazySecrets(() =>
     folder === undefined ? [] : credentialsOf({ scenario, services }, folder, [], readEnv),
   );
-  const programs = (scenario.programs ?? []).map((plan) => [`programs.${plan.name}`, masked(secrets, plan)] as const);
   const sizes = sizesOf({ topology: { ...scenario.statedTopology, ...topology }, settings: scenario.settings });
   const isSet = (key: string) => !isOfSystem(key) && sets.map(sectionOf).includes(keyAsWritten(key));
   const parts = [
-    ...(folder === undefined ? [['protocol', code.name] as const, ['mutant', mutant] as const] : programs),
+    ...codeParts.map(([key, value]) => [key, masked(secrets, value)] as const),
+    ['mutant', mutant] as const,
     ['upgrade', code.nextVersion?.name] as const,
     ...[...sizes, ...Object.entries(ofCase)].filter(([key]) => !isSet(key)),
   ];

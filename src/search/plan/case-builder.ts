@@ -3,7 +3,7 @@
 import { getOrCreate } from '../../base/maps.ts';
 import { scenarioOfRun } from '../../run/index.ts';
 import type { FaultAction } from '../../scenario/faults/index.ts';
-import { allowedClasses, appliesToProtocol, type Case, type FaultClass, type Scenario } from '../../scenario/index.ts';
+import { type Case, classesOf, type Scenario } from '../../scenario/index.ts';
 import type { RoomInput } from '../../scenario/topology.ts';
 import { namesIn } from '../../scenario/values/targets.ts';
 import { fraction } from '../../scenario/values/units.ts';
@@ -32,12 +32,6 @@ const virtualUserEvents = { login: 10, delivery: 3 };
 const slowRequestUs = 30_000_000;
 
 const restartVerbs: readonly FaultAction['verb'][] = [...crashVerbs, 'deploy', 'upgrade'];
-
-export function classesOf({ chaos = 'everything', programs, upgrade }: Scenario): readonly FaultClass[] {
-  return allowedClasses(chaos).filter(
-    (name) => programs !== undefined || appliesToProtocol(name, upgrade !== undefined),
-  );
-}
 
 function requestCountOf(script: Script): number {
   const counts = script.operations.map((operation) => (operation.kind === 'broadcast' ? operation.count : 1));

@@ -8,9 +8,9 @@ import { getOrCreate } from '../../base/maps.ts';
 import { groupOf } from '../../contract/groups.ts';
 import { buildNodeLayout, SetupError, scenarioOfRun, shortRunName, topologyOf } from '../../run/index.ts';
 import { randomFaultRates } from '../../scenario/fault-catalogue.ts';
-import { type Case, faultsOf, nameOfFault, type Scenario, withOnlyFaults } from '../../scenario/index.ts';
+import { type Case, classesOf, faultsOf, nameOfFault, type Scenario, withOnlyFaults } from '../../scenario/index.ts';
 import { RandomStream } from '../../simulator/random/index.ts';
-import { CaseBuilder, classesOf } from './case-builder.ts';
+import { CaseBuilder } from './case-builder.ts';
 import { withDrawn } from './drawn.ts';
 import { clients } from './generators/subjects.ts';
 import type { ProfiledSystem } from './generators/system.ts';
@@ -121,7 +121,7 @@ export class Chaos {
   }
 
   /**
-   * Draws the case of a seed. Only scenarios with `programs` need `profile`, because a protocol's world is profiled
+   * Draws the case of a seed. Only a system with a test plan needs `profile`, because a drawn world is profiled
    * separately.
    *
    * @throws SetupError if the scenario does not fit its protocol.
@@ -154,8 +154,7 @@ export class Chaos {
   #draw(seed: string, profile: Profile | undefined): Case {
     const input = this.#input;
     const { scenario, code } = input;
-    if (scenario.programs !== undefined)
-      return drawProgramRun(this.#builderOf(defined(profile, 'the profile of programs')), seed);
+    if (code.cost.needsPlan) return drawProgramRun(this.#builderOf(defined(profile, 'the profile')), seed);
     const large = parseLargeSeed(seed);
     if (large !== undefined) return largeWorld(input, large);
     const world = worldOfSeed(seed, code, classesOf(scenario));

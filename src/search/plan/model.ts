@@ -45,7 +45,7 @@ export function minPeersOf({ faulty, lost }: ModelPlan): number {
 export function withCommandsOfModel(input: ChaosInput): ChaosInput {
   const { scenario, code } = input;
   const losesNodes = scenario.model.failures === 'crash-stop' || scenario.faults.some(retiresNode);
-  if (!losesNodes || scenario.programs !== undefined) return input;
+  if (!losesNodes || code.commands === undefined) return input;
   const isSafe = (spec: string | CommandSpec) =>
     typeof spec === 'string' || !Object.values(spec.arguments ?? {}).includes('replicas');
   const commands = Object.fromEntries(

@@ -10,7 +10,7 @@ import type { RunNode } from '../../run/index.ts';
 import { mentions } from '../../run/mentions.ts';
 import { diskOperationOf } from '../../scenario/faults/match-event.ts';
 import { diskEventKinds, type EventPattern, targetOf } from '../../scenario/values/targets.ts';
-import type { TraceEntry } from '../../simulator/index.ts';
+import { isPacketOfKind, type TraceEntry } from '../../simulator/index.ts';
 import type { Step } from './profile.ts';
 
 type Trace = readonly TraceEntry[];
@@ -91,9 +91,9 @@ export function bootStepsOf(entries: Trace, nodes: readonly RunNode[]): StepSamp
   return { steps: sample, total: steps.length };
 }
 
-/** Whether a packet carries application data. For programs, only UDP datagrams and TCP segments with data do. */
+/** Whether a packet carries application data. */
 export function hasPayload({ kind }: { readonly kind: string }, node: RunNode): boolean {
-  return node.program === undefined || kind === 'data' || kind === 'udp';
+  return isPacketOfKind(node, 'withPayload', kind);
 }
 
 /** Returns the id of the message that this trace entry acknowledges or delivers, if any. */
@@ -153,7 +153,7 @@ function effectOf(entry: TraceEntry, node: RunNode, nodes: readonly RunNode[]): 
  */
 function packetKindOf({ what, name, detail }: TraceEntry, node: RunNode): string | undefined {
   if (what === 'socket') return name === 'write' ? 'data' : undefined;
-  if (what === 'send') return node.program === undefined || detail.kind === 'udp' ? detail.kind : undefined;
+  if (what === 'send') return isPacketOfKind(node, 'ofProcess', detail.kind) ? detail.kind : undefined;
   if (what === 'receive') return node.role === 'client' && hasPayload(detail, node) ? detail.kind : undefined;
   return undefined;
 }

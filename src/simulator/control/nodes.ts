@@ -420,9 +420,12 @@ export class NodeControl {
     this.#log.observer.retired(id);
   }
 
-  /** A disk error degrades a protocol's node only for this moment, unless its process reports that it has stopped. */
+  /**
+   * A disk error degrades a node only for this moment, unless its process reports that it has stopped. A kernel handles
+   * its own disk errors.
+   */
   afterDiskError(node: SimNode): void {
-    if (node.spec.program !== undefined || node.state === 'down' || node.hasStopped) return;
+    if (node.machine !== undefined || node.state === 'down' || node.hasStopped) return;
     this.#log.observer.degraded(node.id, 'disk-error');
     this.#runner.run(node, 'failure', '', () => {
       node.hasStopped = node.process?.failure?.() !== undefined;
@@ -453,7 +456,7 @@ export class NodeControl {
       const isDelayed = node.state === 'paused' || slowdowns.some((slowdown) => isSlowed(node, slowdown));
       assert(!isDelayed, 'the heal ends each pause and slowdown');
       if (node.hasStopped) this.#crash(node);
-      if (node.spec.program === undefined || this.#downByFault.has(node.id)) this.restart(node.id);
+      if (!node.spec.isSupervised || this.#downByFault.has(node.id)) this.restart(node.id);
     }
   }
 

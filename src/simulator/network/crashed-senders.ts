@@ -43,8 +43,7 @@ export class CrashedSenders {
 
   /** The node is about to fail, after the event `lastEvent`. */
   add({ id, name, incarnation, spec, interruption }: SimNode, fault: 'crash' | 'power-loss', lastEvent: number): void {
-    // The kernel of a program has its own send buffers.
-    if (spec.program !== undefined) return;
+    if (spec.hasSendBuffers) return;
     const keepsLastEvent = fault === 'crash' && interruption !== undefined;
     const crash: Crash = { node: name, incarnation, lastEvent, keepsLastEvent, counts: new Map(), gaps: new Set() };
     getOrCreate(this.#crashes, id, () => []).push(crash);

@@ -80,10 +80,10 @@ export class SimNode {
 
   /** Whether it has a process that does not serve: one that is stopping, or one that is not yet back from a restart. */
   get isRecovering(): boolean {
-    if (this.hasStopped || this.isTerminating) return true;
+    if (this.hasStopped || this.isTerminating || this.awaitsRecoveryReport) return true;
     const { role, program } = this.spec;
-    if (program === undefined) return this.awaitsRecoveryReport;
-    return this.incarnation > 1 && !(role === 'client' ? program.hasLoggedIn : program.isReady);
+    const isBack = role === 'client' ? program?.hasLoggedIn : program?.isReady;
+    return this.incarnation > 1 && isBack === false;
   }
 
   /** Whether the issuer of a disk operation still runs. A kernel's operations end only with the power. */

@@ -27,11 +27,12 @@ export interface DeclaredObservations {
   /** The coverage points that it may report; undefined: any. */
   readonly sometimes?: readonly string[] | undefined;
   readonly positions?: 'consecutive' | 'sparse' | undefined;
+  /** The remedy for a server that makes a report which only a client may make. */
+  readonly roleRemedy?: string | undefined;
   /** The nodes, in the order of their ids. */
   readonly layout: readonly {
     readonly role: Role;
     readonly shard?: number | undefined;
-    readonly program?: object | undefined;
     readonly isPeer?: boolean | undefined;
   }[];
 }
@@ -112,8 +113,8 @@ export class ObservationValidator {
   describeProblem(node: NodeId, name: ObservationName, values: readonly unknown[]): string {
     const { role, isForPeers } = observations[name];
     if (!this.#hasRoleFor(node, name)) {
-      const isProgram = this.#declared.layout[node - 1]?.program !== undefined;
-      const remedy = role === 'client' && isProgram ? '; add `role: client` to its program' : '';
+      const { roleRemedy } = this.#declared;
+      const remedy = role === 'client' && roleRemedy !== undefined ? `; ${roleRemedy}` : '';
       return `reports ${name}, which is for ${role}s${isForPeers ? ' and peers' : ''}, and is a ${this.roleOf(node)}${remedy}`;
     }
     if (!this.isAllowed(node, name)) return `reports ${name}, which its protocol does not declare in \`observes\``;

@@ -37,4 +37,11 @@ export interface ProgramStatus {
   readonly hasCompleted: boolean;
   /** The durations of its timers and timeouts, with three significant digits. Short ones are left out. */
   readonly timersUs: ReadonlySet<number>;
+  facts(): ProgramFacts;
 }
+
+/** Plain data, which keeps nothing of the machine alive. */
+export type ProgramFacts = Pick<
+  ProgramStatus,
+  'name' | 'handledRequests' | 'timersUs' | 'isReady' | 'isRunning' | 'isReceiver'
+>;

@@ -26,6 +26,24 @@ export interface NextVersion {
 
 export type StartCondition = 'started' | 'ready' | 'completed';
 
+/** The kinds of a node's packets that have each meaning. For a node without these lists, each packet has all three. */
+export interface PacketKinds {
+  /** They carry application data. */
+  readonly withPayload: readonly string[];
+  /** They show that the node has opened or accepted a connection. */
+  readonly opening: readonly string[];
+  /** The process sends them itself. */
+  readonly ofProcess: readonly string[];
+}
+
+export function isPacketOfKind(
+  { packetKinds }: Pick<SimNodeSpec, 'packetKinds'>,
+  meaning: keyof PacketKinds,
+  kind: string,
+): boolean {
+  return packetKinds?.[meaning].includes(kind) ?? true;
+}
+
 interface MachineParts<Packet extends AnyPacket = AnyPacket> {
   readonly program: ProgramStatus;
   /** Set for a user in the process of another client. It never boots, and shares that node's state and faults. */
@@ -40,6 +58,13 @@ interface MachineParts<Packet extends AnyPacket = AnyPacket> {
   };
   /** Whether the process listens for this kind of operation. Default: for all. */
   handles?(kind: OperationKind): boolean;
+  /** Its kernel has its own send buffers, so a failure of the node loses no packet that is already in flight. */
+  readonly hasSendBuffers?: boolean;
+  /** A supervisor decides whether a process that has exited by itself starts again. The heal does not. */
+  readonly isSupervised?: boolean;
+  /** `isReliable` only keeps generated faults away, and the scenario may still state any fault. */
+  readonly allowsStatedFaults?: boolean;
+  readonly packetKinds?: PacketKinds;
   /** Whether its machine implements `exec`. */
   readonly runsCommands?: boolean;
   /** Works without power too. A relative path starts in the program's working directory. */

@@ -41,7 +41,7 @@ export class RaceClients {
 
   receives(node: NodeId): boolean {
     const { program } = this.#context.simulator.node(node).spec;
-    return program !== undefined && (program.isReceiver || program.deliveredIds.size > 0);
+    return program?.isReceiver === true || (program?.deliveredIds.size ?? 0) > 0;
   }
 
   /** Whether a request has failed since the last call. */

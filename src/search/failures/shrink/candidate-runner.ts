@@ -28,7 +28,7 @@ import {
 import { namedMachinesOf } from '../../../run/setup/layout.ts';
 import type { Case } from '../../../scenario/index.ts';
 import { faultName, idOf } from '../../../simulator/random/index.ts';
-import { costUsOf, protocolCostsUs } from '../../load/cost.ts';
+import { costUsOf } from '../../load/cost.ts';
 import { type Deadline, unlessAborted } from '../../load/deadline.ts';
 import { type Failure, lastEventOf } from '../failure.ts';
 import { Alignment, type Occurrences } from './alignment.ts';
@@ -98,7 +98,7 @@ const extraEvents = 20_000;
 const fullRuns = 50;
 
 /** The cost of an event in a run that records nothing, relative to a recorded run. */
-const unrecordedCost = protocolCostsUs.event / protocolCostsUs.recordedEvent;
+const unrecordedCost = 1 / 4;
 
 /**
  * The memory budget. A longer run keeps its seed, and is not aligned. Pins and alignment take about 3 kB for each event,

@@ -14,13 +14,9 @@ import { sizesOf, withFirstClients } from './sizes.ts';
 /** The bisection stops when its interval is at most this fraction of the number of users. */
 const precision = 1 / 200;
 
-/**
- * Yields failing runs with fewer and fewer users. Yields nothing without virtual users, or if no smaller number fails.
- */
+/** For a system with virtual users. Yields failing runs with fewer and fewer users, if a smaller number fails. */
 export function* runsWithFewerUsers(system: System, given: Case, runner: CandidateRunner): Generator<FailingRun> {
-  const { programs } = system.scenario;
-  if (programs === undefined) return;
-  const instances = clientInstancesOf(programs);
+  const instances = clientInstancesOf(system.scenario.programs);
   let passes = instances - 1;
   let fails = sizesOf(system, given).clients;
   while (fails - passes > Math.max(1, fails * precision) && !runner.hasUsed(1)) {

@@ -149,9 +149,9 @@ export class Shrinker {
     return this.#best !== before;
   }
 
-  /** Extreme values occur only in scenarios that run programs, not in those that run a protocol. */
+  /** Only a test plan generates extreme values. */
   get #milderValues(): typeof milderValues {
-    return this.#best.system.scenario.programs === undefined ? [] : milderValues;
+    return this.#best.system.code.cost.needsPlan ? milderValues : [];
   }
 
   /**

@@ -5,11 +5,10 @@
 import { itemAt } from '../../../base/lists.ts';
 import type { RoomSpec } from '../../../contract/index.ts';
 import { SetupError } from '../../../run/index.ts';
-import { type Case, rolePairs, type Scenario } from '../../../scenario/index.ts';
+import { type Case, classesOf, rolePairs, type Scenario } from '../../../scenario/index.ts';
 import { numberedRooms, type RoomInput } from '../../../scenario/topology.ts';
 import { fraction } from '../../../scenario/values/units.ts';
 import { RandomStream } from '../../../simulator/random/index.ts';
-import { classesOf } from '../case-builder.ts';
 import { type Drawn, roundedUs, withDrawn } from '../drawn.ts';
 import { type ChaosInput, isEmptied, scenarioIfFitting } from '../input.ts';
 import { isAllowed } from '../model.ts';

@@ -5,11 +5,10 @@
 
 import { itemAt } from '../../../base/lists.ts';
 import { getOrCreate } from '../../../base/maps.ts';
-import { type Case, caseOf, type Scenario } from '../../../scenario/index.ts';
+import { type Case, caseOf, classesOf, type Scenario } from '../../../scenario/index.ts';
 import { numberedRooms } from '../../../scenario/topology.ts';
 import { exactly, fraction } from '../../../scenario/values/units.ts';
 import type { RandomStream } from '../../../simulator/random/index.ts';
-import { classesOf } from '../case-builder.ts';
 import { type Drawn, rangeUs, roundedUs, withDrawn } from '../drawn.ts';
 import { type ChaosInput, isEmptied } from '../input.ts';
 import { isAllowed, minPeersOf } from '../model.ts';

@@ -135,7 +135,7 @@ describe('`Trace`', () => {
   it.each([
     [{ lacksRecords: true }, /^lacks source lines, .* cut off; replay shows them$/],
     [{ lacksRecords: true, differsIfRepeated: true }, /^lacks source lines, because the run went differently/],
-    [{ lacksRecords: true, runsPrograms: false }, /^lacks source lines and states/],
+    [{ lacksRecords: true, showsStates: true }, /^lacks source lines and states/],
     [{ firstEvent: 3 }, /^lacks many events before [\d.]+s, .* --trace/],
   ])('says what a trace with %j lacks, below the other facts', (ofTrace, missing) => {
     const block = blockOf(reportOf(steps, missed, ofTrace));

@@ -123,7 +123,7 @@ describe('a long run has the sentences and the table of a complete trace', () =>
 });
 
 describe('the evidence is silent about the part that a trace lacks', () => {
-  const late = { firstEvent: 20, runsPrograms: false };
+  const late = { firstEvent: 20, sendsBytes: false, printsStream: false };
 
   it('follows no message of that part for a stall', () => {
     expect(evidenceOf([asked('c1-1'), idle], stuck).sentences).toEqual([expect.stringContaining('reached no client')]);

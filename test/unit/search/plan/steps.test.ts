@@ -1,11 +1,13 @@
 import { expect, it } from 'vitest';
+import { nodeTraits } from '../../../../src/programs/traits.ts';
 import type { RunNode } from '../../../../src/run/index.ts';
 import { messageStepsOf } from '../../../../src/search/plan/steps.ts';
 import type { TraceEntry } from '../../../../src/simulator/index.ts';
 
+const { packetKinds } = nodeTraits;
 const nodes = [
-  { id: 1, name: 'c1', role: 'client', program: { name: 'client' } },
-  { id: 2, name: 'db', role: 'server', program: { name: 'db' } },
+  { id: 1, name: 'c1', role: 'client', program: { name: 'client' }, packetKinds },
+  { id: 2, name: 'db', role: 'server', program: { name: 'db' }, packetKinds },
 ] as unknown as readonly RunNode[];
 
 /** Each argument lists the writes of one handler. `POLL` has its own connection, and `DONE` follows the answer. */

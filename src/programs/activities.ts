@@ -1,12 +1,12 @@
 /** Says what the programs of an unfinished run are doing. */
 import { printable } from '../base/escape.ts';
 import { groupBy } from '../base/lists.ts';
-import type { ProgramStatus, SimNode, Simulator } from '../simulator/index.ts';
-
-const maxNames = 3;
+import { namesOf } from '../simulator/diagnosis.ts';
+import type { ProgramStatus, SimNode } from '../simulator/index.ts';
+import type { SimNodes } from '../simulator/nodes/node.ts';
 
 /** Nodes that do the same share a line. */
-export function activitiesOf({ nodes, standbyNodes }: Simulator): readonly string[] {
+export function activitiesOf(nodes: SimNodes, standbyNodes: readonly SimNode[]): readonly string[] {
   const lines = nodes.flatMap((node) => {
     const program = node?.spec.program;
     if (node === undefined || program === undefined || node.runsOn !== node) return [];
@@ -29,9 +29,4 @@ function activityOf({ state, incarnation, spec: { role } }: SimNode, program: Pr
     ...(program.readyCheck !== undefined && !program.isReady ? [program.whyUnready] : []),
     ...(lacksLogin ? [program.lastFailure ?? 'has not logged in'] : []),
   ].join('; ');
-}
-
-export function namesOf(nodes: readonly SimNode[]): string {
-  const names = nodes.slice(0, maxNames).map(({ name }) => name);
-  return `${names.join(', ')}${nodes.length > maxNames ? ` and ${nodes.length - maxNames} more` : ''}`;
 }
