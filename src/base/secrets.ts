@@ -138,28 +138,6 @@ function withMaskedRanges(bytes: Uint8Array, ranges: readonly OffsetRange[]): Ui
   return copy;
 }
 
-/** The tokens and session ids in the head of an HTTP message. They also occur elsewhere, such as in a login's answer. */
-export function tokensInHeaders(message: string): readonly string[] {
-  const [head = ''] = message.split('\r\n\r\n', 1);
-  return namedCredentialsIn(head).flatMap(({ start, end }) =>
-    head
-      .slice(start, end)
-      .split(/[ ;,="]/)
-      .filter(looksRandom),
-  );
-}
-
-/** The complete passwords in the logins of a connection. They also occur elsewhere, such as in an error message. */
-export function passwordsOfConnection(bytes: Buffer): readonly string[] {
-  const text = bytes.toString('latin1');
-  const [, scheme, token = ''] = /\n(?:proxy-)?authorization: *(basic|bearer) +(\S+)\r/i.exec(text) ?? [];
-  const ofHeader =
-    scheme?.toLowerCase() === 'basic' ? Buffer.from(token, 'base64').toString().replace(/^.*?:/, '') : token;
-  const ranges = passwordsIn(bytes, text).filter(({ end }) => end <= bytes.length);
-  const passwords = [ofHeader, ...ranges.map(({ start, end }) => bytes.toString('utf8', start, end))];
-  return passwords.filter((password) => /^[^\p{Cc}\ufffd]+$/u.test(password));
-}
-
 /** A UUID, a hash or a generated key, unlike `eu-central-1`. */
 export function looksRandom(word: string): boolean {
   return word.length >= 12 && /[a-z\d]{10}/i.test(word) && /\d/.test(word) && /[a-z]/i.test(word);

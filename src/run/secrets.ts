@@ -4,8 +4,9 @@
  * `secrets`, and `explain/trace/masked-trace.ts` masks it when it is read.
  */
 
-import { lazySecrets, masked, passwordsOfConnection, type Secrets, tokensInHeaders } from '../base/secrets.ts';
+import { lazySecrets, masked, type Secrets } from '../base/secrets.ts';
 import type { SystemUnderTest, TraceEntry, Tracer } from '../simulator/index.ts';
+import { passwordsOfConnection, tokensInHead } from '../wire/credentials.ts';
 import type { RunResult } from './result.ts';
 import { SetupError } from './setup/layout.ts';
 import type { TraceRecorder } from './trace-recorder.ts';
@@ -114,8 +115,7 @@ class SentCredentials {
   }
 
   #addTokens(head: Buffer): void {
-    if (this.#tokens.size >= maxTokens || !head.includes('HTTP/1.')) return;
-    for (const token of tokensInHeaders(head.toString('latin1'))) this.#tokens.add(token);
+    if (this.#tokens.size < maxTokens) for (const token of tokensInHead(head)) this.#tokens.add(token);
   }
 }
 

@@ -10,10 +10,8 @@ import {
   textOrSize,
   type WireProtocol,
 } from './decoder.ts';
-import { type Head, headOf } from './http-head.ts';
-import { frameAt, isCompressed, opcodes, payloadOf } from './websocket-frames.ts';
-
-const startLine = /^(?:HTTP\/1\.\d \d{3}|[A-Z]+ \S+ HTTP\/1\.\d)/;
+import { type Head, headOf, startLine } from './http-head.ts';
+import { frameAt, opcodes, payloadOf } from './websocket-frames.ts';
 
 /** Matches the headers that are not shown: credentials, and those that say nothing about messages. */
 const routineHeader =
@@ -28,7 +26,7 @@ export const http: WireProtocol = (firstBytes) => {
   return {
     lengthOf(bytes) {
       const head = headOf(bytes);
-      if (head !== undefined) return head.start.startsWith('1') ? head.length : bytes.length;
+      if (head !== undefined) return head.isInterim ? head.length : bytes.length;
       const isCutHead = startLine.test(bytes) || startLine.test(bytes + 'HTTP/1.1 200'.slice(bytes.length));
       return isCutHead ? Number.NaN : bytes.length;
     },
@@ -37,9 +35,9 @@ export const http: WireProtocol = (firstBytes) => {
       // A later chunk of a body begins with its size.
       if (head === undefined)
         return { text: textOrSize(isChunked.get(isClient) ? message.replace(/^[\da-f]+\r\n(?=.)/s, '') : message) };
-      isChunked.set(isClient, head.header('transfer-encoding').includes('chunked'));
+      isChunked.set(isClient, head.isChunked);
       if (head.isRequest) isSocketIo = /[?&]EIO=\d/.test(head.start);
-      if (!head.start.startsWith('101')) return { text: describeHttp(head, message), http: head.start };
+      if (head.status !== 101) return { text: describeHttp(head, message), http: head.start };
       const next = head.header('upgrade') === 'websocket' ? webSocket(isSocketIo) : plain;
       return { text: `HTTP ${head.start}`, next };
     },
@@ -47,10 +45,10 @@ export const http: WireProtocol = (firstBytes) => {
 };
 
 /** Includes the headers of a request, because one may contain the cursor. */
-function describeHttp({ start, isRequest, headers, header, length }: Head, message: string): string {
+function describeHttp({ start, isRequest, isChunked, headers, length }: Head, message: string): string {
   const own = headers.filter(([name]) => isRequest && !routineHeader.test(name)).map((each) => each.join(': '));
   const body = message.slice(length);
-  const content = header('transfer-encoding').includes('chunked') ? body.replace(/(^|\r\n)[\da-f]+\r\n/gi, '') : body;
+  const content = isChunked ? body.replace(/(^|\r\n)[\da-f]+\r\n/gi, '') : body;
   return [start, own.length === 0 ? '' : `(${own.join(', ')})`, textOrSize(content)].join(' ');
 }
 
@@ -77,7 +75,7 @@ function webSocket(isSocketIo: boolean): Decoder {
       }
       firstFrames.set(isClient, first);
       const kind = first.opcode === opcodes.text ? 'text' : 'binary';
-      if (isCompressed(first)) return { text: `WebSocket compressed ${kind}` };
+      if (first.isCompressed) return { text: `WebSocket compressed ${kind}` };
       if (payload === '') return { text: `WebSocket empty ${kind}` };
       if (kind === 'binary') return { inner: payload };
       return isSocketIo ? describeSocketIo(startOf(payload)) : { text: startOf(payload) };

@@ -3,6 +3,8 @@ import { getOrCreate } from '../../base/maps.ts';
 import type { NodeId } from '../../contract/index.ts';
 import { isPacketEntry, operationOf, type TraceEntry } from '../../simulator/index.ts';
 import { isTcpPacket } from '../../simulator/network/tcp-packet.ts';
+import { lacksBody, lastChunk } from '../../wire/http-body.ts';
+import { headOf } from '../../wire/http-head.ts';
 import { commandsOf, promptUs } from '../trace/transfer-text.ts';
 import type { Transfer } from '../trace/transfers.ts';
 import { type HopGraph, perGraph } from './hop-graph.ts';
@@ -97,8 +99,9 @@ function hasWholeResponse(graph: HopGraph, connection: Connection): boolean {
   if (!isHttp(graph, connection)) return false;
   return writes.slice(writes.findLastIndex(({ isRequest }) => isRequest) + 1).some(({ content }) => {
     const text = content instanceof Uint8Array ? Buffer.from(content).toString('latin1') : '';
-    const hasLastChunk = /(^|\r\n)0\r\n\r\n$/.test(text.slice(-8));
-    return hasLastChunk || /^HTTP\S* (204|304|.*\r\ncontent-length:)/is.test(text.slice(0, 2_000));
+    if (text === lastChunk || text.endsWith(`\r\n${lastChunk}`)) return true;
+    const head = headOf(text);
+    return head !== undefined && !head.isInterim && (lacksBody(head) || head.header('content-length') !== '');
   });
 }
 

@@ -1,6 +1,8 @@
 /** Describes socket writes and packets. The text of each message is replaced by its id. */
+
 import { itemAt, lastOf } from '../../base/lists.ts';
 import type { MessageId } from '../../contract/index.ts';
+import { lastChunk } from '../../wire/http-body.ts';
 import type { HopGraph } from '../graph/hop-graph.ts';
 import { textCountIn } from '../graph/routes.ts';
 import { contrast } from '../trace/contrast.ts';
@@ -62,7 +64,7 @@ function textOfWrite(graph: HopGraph, write: Transfer): string {
 
 function describeEmpty({ content }: Transfer): string {
   if (!(content instanceof Uint8Array)) return content.kind;
-  return Buffer.from(content).toString() === '0\r\n\r\n' ? 'ends the response' : 'no text';
+  return Buffer.from(content).toString() === lastChunk ? 'ends the response' : 'no text';
 }
 
 export function describeLoss(graph: HopGraph, { faults, reads, readIndex }: Transfer): string {

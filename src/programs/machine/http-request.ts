@@ -5,13 +5,14 @@
 import { isIP } from 'node:net';
 import { unescape as unescapeUrl } from 'node:querystring';
 import { defined } from '../../base/assert.ts';
+import { finalResponseIn } from '../../wire/http-body.ts';
 import { type FailedCall, isFailure } from './failure.ts';
 import type { SocketCalls, SocketId } from './network/calls.ts';
 
 const httpPort = 80;
 const readBytes = 65_536;
 /** The rest of a response is read and dropped. */
-const maxKeptLength = 4_096;
+const maxKeptBytes = 4_096;
 
 interface HttpOutcome {
   /** Undefined without a response. */
@@ -28,7 +29,7 @@ export class HttpRequest {
   /** Without the brackets of an IPv6 address. */
   readonly #host: string;
   #unsent: Uint8Array;
-  #response = '';
+  #response = Buffer.alloc(0);
   #ending: string | undefined;
 
   constructor(sockets: SocketCalls, url: URL) {
@@ -61,17 +62,15 @@ export class HttpRequest {
         break;
       }
       if (bytes.length === 0) this.#ending = 'gets no HTTP response';
-      if (this.#response.length < maxKeptLength) this.#response += Buffer.from(bytes).toString();
+      if (this.#response.length < maxKeptBytes) this.#response = Buffer.concat([this.#response, bytes]);
     }
     return this.#ending !== undefined;
   }
 
   close(): HttpOutcome {
     this.#sockets.close(this.socket);
-    const [, status, headers = '', rest = this.#response] =
-      /^(?:HTTP\/1\.\d 1\d\d.*?\r?\n\r?\n)*HTTP\/1\.\d (\d{3})(.*?)\r?\n\r?\n(.*)/s.exec(this.#response) ?? [];
-    const body = /^transfer-encoding: *chunked/im.test(headers) ? rest.replace(/^[\da-f]+\r$/gim, '') : rest;
-    return { status: status === undefined ? undefined : Number(status), body, error: this.#ending };
+    const { status, body = this.#response } = finalResponseIn(this.#response) ?? {};
+    return { status, body: body.toString(), error: this.#ending };
   }
 
   #note(failure: FailedCall | undefined): void {

@@ -1,8 +1,9 @@
 /** Each login is built from its specification. Its secret parts are marked with `«»`, which no length counts. */
 import { expect, it } from 'vitest';
-import { lazySecrets, masked, passwordsOfConnection } from '../../../src/base/secrets.ts';
+import { lazySecrets, masked } from '../../../src/base/secrets.ts';
 import { maskedEntries } from '../../../src/explain/trace/masked-trace.ts';
 import type { TraceEntry } from '../../../src/simulator/index.ts';
+import { passwordsOfConnection } from '../../../src/wire/credentials.ts';
 
 const secrets = lazySecrets(() => []);
 const plain = (marked: string) => marked.replace(/[«»]/g, '');

@@ -3,15 +3,7 @@
  * mask. A reader with the largest window and context takeover can read all negotiated settings.
  */
 import { itemAt } from '../../../base/lists.ts';
-import {
-  bits,
-  type Frame,
-  frameAt,
-  framesFrom,
-  isCompressed,
-  opcodes,
-  payloadOf,
-} from '../../../wire/websocket-frames.ts';
+import { type Frame, frameAt, framesFrom, opcodes, payloadOf, plainFrame } from '../../../wire/websocket-frames.ts';
 import { noBytes, type Replacement, type Section, type WrittenStream } from './section.ts';
 
 const windowBytes = 32_768;
@@ -24,7 +16,8 @@ const flushMarker = Buffer.from([0, 0, 0xff, 0xff]);
  * long run lacks the handshake.
  */
 export function consistsOfFrames(bytes: Buffer): boolean {
-  const isMessageStart = (bytes[0] ?? 0) > bits.final && frameAt(bytes, 0)?.opcode !== opcodes.continuation;
+  const first = frameAt(bytes, 0);
+  const isMessageStart = first?.isFinal === true && first.opcode !== opcodes.continuation;
   return isMessageStart && framesFrom(bytes, 0).at(-1)?.end === bytes.length;
 }
 
@@ -32,9 +25,9 @@ export function readFrames(stream: WrittenStream, start: number): Section | unde
   const frames = framesFrom(stream.bytes, start);
   const last = frames.at(-1);
   if (last === undefined) return undefined;
-  const dataFrames = frames.filter(({ firstByte }) => (firstByte & bits.control) === 0);
+  const dataFrames = frames.filter(({ isControl }) => !isControl);
   // A message id is not searchable in a compressed frame, or if it is split between two fragments.
-  const hidesIds = (frame: Frame) => isCompressed(frame) || (frame.firstByte & bits.final) === 0;
+  const hidesIds = (frame: Frame) => frame.isCompressed || !frame.isFinal;
   if (dataFrames.some(hidesIds)) return { end: last.end, replacements: inflateMessages(stream, dataFrames) };
 
   return {
@@ -63,26 +56,15 @@ function inflateMessages({ bytes, inflater }: WrittenStream, frames: readonly Fr
   const pending: Frame[] = [];
   const replacements = frames.flatMap((frame): readonly Replacement[] => {
     pending.push(frame);
-    if ((frame.firstByte & bits.final) === 0 || frame.end > bytes.length) return [];
+    if (!frame.isFinal || frame.end > bytes.length) return [];
     const fragments = pending.splice(0);
     const first = itemAt(fragments, 0);
     const payload = Buffer.concat(fragments.map((fragment) => payloadOf(fragment, bytes)));
-    const content = isCompressed(first) ? inflate(payload) : payload;
+    const content = first.isCompressed ? inflate(payload) : payload;
     if (content === undefined) return fragments.map(unreadable);
     const earlier = fragments.slice(0, -1).map((fragment) => ({ ...fragment, plain: noBytes, isFragment: true }));
-    const isVerbatim = fragments.length === 1 && !isCompressed(first);
+    const isVerbatim = fragments.length === 1 && !first.isCompressed;
     return [...earlier, { ...frame, isVerbatim, plain: plainFrame(first.opcode, content) }];
   });
   return [...replacements, ...pending.map(unreadable)];
-}
-
-function plainFrame(opcode: number, content: Buffer): Buffer {
-  return Buffer.concat([Buffer.from([bits.final | opcode, ...encodeLength(content.length)]), content]);
-}
-
-function encodeLength(length: number): readonly number[] {
-  if (length < 126) return [length];
-  const bytes = Buffer.alloc(8);
-  bytes.writeUInt32BE(length, 4);
-  return length < 65_536 ? [126, ...bytes.subarray(6)] : [127, ...bytes];
 }

@@ -5,6 +5,7 @@ import { Inode } from '../../machine/files/inode.ts';
 import { fail } from '../kernel/errno.ts';
 import type { LinuxProcess, Thread } from '../kernel/kernel.ts';
 import { MAX_RW_COUNT } from '../kernel/memory.ts';
+import { elfMagic } from '../tracer/elf.ts';
 import { MFD_CLOEXEC } from './open.ts';
 import { absolutePath, lookUp } from './paths.ts';
 import { isExecutable } from './status.ts';
@@ -24,7 +25,7 @@ export function findExecutable(process: LinuxProcess, path: string, depth = 0): 
   const file = lookUp(process, absolutePath(process, path));
   if (!(file instanceof Inode) || file.kind !== 'file' || !isExecutable(file.status)) fail('EACCES');
   const start = Buffer.from(process.kernel.machine.inodes.read(file, 0, BINPRM_BUF_SIZE)).toString();
-  if (start.startsWith('\x7fELF')) return { file, firstArgs: [] };
+  if (start.startsWith(elfMagic)) return { file, firstArgs: [] };
   const [, interpreter, argument] = /^#![ \t]*(\S+)[ \t]*(.*\S)?/.exec(start) ?? [];
   if (interpreter === undefined) fail('ENOEXEC');
   const interpreterExecutable =

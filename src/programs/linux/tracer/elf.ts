@@ -1,30 +1,11 @@
-/** Reads the sections of a binary (elf(5)), and the bounds of its functions from its unwind tables. */
+/** Reads the sections and symbols of a binary (elf(5)), and the bounds of its functions from its unwind tables. */
+import { defined } from '../../../base/assert.ts';
 import { array, chars, encode, i64, struct, u16, u32 } from '../kernel/struct.ts';
 
 /** Returns fewer bytes at the end of the file. */
 export type ReadFile = (offset: number, length: number) => Buffer;
 
 const header = struct({
-  start: chars(40),
-  sectionsOffset: i64,
-  sizes: chars(12),
-  sectionCount: u16,
-  namesSection: u16,
-});
-const section = struct({
-  name: u32,
-  type: u32,
-  flags: i64,
-  address: i64,
-  offset: i64,
-  size: i64,
-  link: u32,
-  rest: chars(20),
-});
-const elf64Magic = '\x7fELF\x02';
-const SHF_EXECINSTR = 4;
-
-const programHeaders = struct({
   identification: chars(16),
   type: u16,
   machine: u16,
@@ -36,18 +17,37 @@ const programHeaders = struct({
   headerBytes: u16,
   segmentBytes: u16,
   segmentCount: u16,
-  sections: chars(6),
-  segment: struct({
-    type: u32,
-    flags: u32,
-    offset: i64,
-    address: i64,
-    physical: i64,
-    fileSize: i64,
-    size: i64,
-    align: i64,
-  }),
+  sectionBytes: u16,
+  sectionCount: u16,
+  namesSection: u16,
 });
+const segment = struct({
+  type: u32,
+  flags: u32,
+  offset: i64,
+  address: i64,
+  physical: i64,
+  fileSize: i64,
+  size: i64,
+  align: i64,
+});
+const section = struct({
+  name: u32,
+  type: u32,
+  flags: i64,
+  address: i64,
+  offset: i64,
+  size: i64,
+  link: u32,
+  rest: chars(20),
+});
+const symbol = struct({ nameOffset: u32, attributes: u32, address: i64, size: i64 });
+
+export const elfMagic = '\x7fELF';
+const elf64Magic = `${elfMagic}\x02`;
+export const SHF_EXECINSTR = 4;
+const SHT_SYMTAB = 2;
+const SHT_DYNSYM = 11;
 const ET_EXEC = 2;
 const PT_LOAD = 1;
 const PF_R_X = 5;
@@ -55,24 +55,21 @@ const loadAddress = 0x400000;
 
 /** A static binary that the kernel loads without any other file. Its only bytes are its headers, so it must not run. */
 export function emptyProgram(machine: number): Buffer {
-  return encode(programHeaders, {
-    identification: `${elf64Magic}\x01\x01`,
-    type: ET_EXEC,
-    machine,
-    version: 1,
-    entry: loadAddress,
-    segmentsOffset: header.size,
-    headerBytes: header.size,
-    segmentBytes: programHeaders.size - header.size,
-    segmentCount: 1,
-    segment: {
-      type: PT_LOAD,
-      flags: PF_R_X,
-      address: loadAddress,
-      fileSize: programHeaders.size,
-      size: programHeaders.size,
-    },
-  });
+  const size = header.size + segment.size;
+  return Buffer.concat([
+    encode(header, {
+      identification: `${elf64Magic}\x01\x01`,
+      type: ET_EXEC,
+      machine,
+      version: 1,
+      entry: loadAddress,
+      segmentsOffset: header.size,
+      headerBytes: header.size,
+      segmentBytes: segment.size,
+      segmentCount: 1,
+    }),
+    encode(segment, { type: PT_LOAD, flags: PF_R_X, address: loadAddress, fileSize: size, size }),
+  ]);
 }
 
 export function sectionsOf(read: ReadFile) {
@@ -81,8 +78,26 @@ export function sectionsOf(read: ReadFile) {
   const table = array(section, sectionCount);
   const sections = table.decode(read(sectionsOffset, table.size));
   const { offset = 0, size = 0 } = sections[namesSection] ?? {};
-  const names = read(offset, size).toString('latin1');
-  return sections.map((entry) => ({ ...entry, name: names.slice(entry.name, names.indexOf('\0', entry.name)) }));
+  const names = read(offset, size);
+  return sections.map((entry) => ({ ...entry, name: stringAt(names, entry.name) }));
+}
+
+/** A stripped binary has only its dynamic symbols. */
+export function* symbolsOf(read: ReadFile): Generator<{ name: string; address: number; size: number }> {
+  const sections = sectionsOf(read);
+  const table = sections.find(({ type }) => type === SHT_SYMTAB) ?? sections.find(({ type }) => type === SHT_DYNSYM);
+  if (table === undefined) return;
+  const strings = defined(sections[table.link], 'the string table');
+  const names = read(strings.offset, strings.size);
+  const entries = read(table.offset, table.size);
+  for (let offset = 0; offset + symbol.size <= entries.length; offset += symbol.size) {
+    const { nameOffset, address, size } = symbol.decode(entries, offset);
+    yield { name: stringAt(names, nameOffset), address, size };
+  }
+}
+
+function stringAt(table: Buffer, offset: number): string {
+  return table.toString('utf8', offset, table.indexOf(0, offset));
 }
 
 /**

@@ -4,10 +4,10 @@ import { closeSync, openSync, writeSync } from 'node:fs';
 import { assert, defined } from '../../../base/assert.ts';
 import type { Credentials } from '../kernel/credentials.ts';
 import type { Memory } from '../kernel/memory.ts';
-import { array, i64, struct, u32 } from '../kernel/struct.ts';
+import { i64, struct } from '../kernel/struct.ts';
 import { processor } from '../processor/index.ts';
 import { sharedAddress } from '../processor/processor.ts';
-import { sectionsOf } from './elf.ts';
+import { symbolsOf } from './elf.ts';
 import { injection, sharedMapping } from './shared-pages.ts';
 import type { Tracee } from './tracee.ts';
 
@@ -22,10 +22,6 @@ const AT_SECURE = 23;
 const AT_RANDOM = 25;
 const AT_SYSINFO_EHDR = 33;
 export const auxvRandomBytes = 16;
-
-/** elf(5) */
-const elfSymbol = struct({ name: u32, attributes: u32, value: i64, size: i64 });
-const SHT_DYNSYM = 11;
 
 interface Patch {
   readonly offset: number;
@@ -90,15 +86,13 @@ function* auxiliaryVector(memory: Memory, stack: number) {
 }
 
 function findPatches(memory: Memory, vdso: number): readonly Patch[] {
-  const sections = sectionsOf((offset, length) => memory.read(vdso + offset, length));
-  const table = sections.find(({ type }) => type === SHT_DYNSYM);
-  assert(table !== undefined, 'the vDSO has a symbol table');
-  const names = vdso + defined(sections[table.link], 'the string table').offset;
   const replacements = new Map(Object.entries(processor.sharedCode));
-  return memory.get(vdso + table.offset, array(elfSymbol, table.size / elfSymbol.size)).flatMap(({ name, value }) => {
-    const replacement = replacements.get(memory.string(names + name));
+  const symbols = [...symbolsOf((offset, length) => memory.read(vdso + offset, length))];
+  assert(symbols.length > 0, 'the vDSO has a symbol table');
+  return symbols.flatMap(({ name, address }) => {
+    const replacement = replacements.get(name);
     return replacement === undefined
       ? []
-      : [{ offset: value, bytes: processor.jumpTo(sharedAddress + replacement.offset) }];
+      : [{ offset: address, bytes: processor.jumpTo(sharedAddress + replacement.offset) }];
   });
 }
