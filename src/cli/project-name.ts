@@ -1,6 +1,7 @@
 /** The name of the user's project, for the title of a page. */
-import { readFileSync } from 'node:fs';
-import { basename, dirname, join, resolve, sep } from 'node:path';
+import { basename, dirname, resolve, sep } from 'node:path';
+import { unlessFileError } from '../base/files/file-error.ts';
+import { manifestIn } from '../base/files/manifest.ts';
 
 /** The folders in which a project keeps tutti's files. */
 const ownFolders = ['tutti', 'scenarios', 'regressions'];
@@ -19,10 +20,5 @@ export function projectNameOf(scenarioFolder: string): string {
 }
 
 function packageNameIn(folder: string): string | undefined {
-  try {
-    const { name } = JSON.parse(readFileSync(join(folder, 'package.json'), 'utf8'));
-    return typeof name === 'string' && name !== '' ? name : undefined;
-  } catch {
-    return undefined;
-  }
+  return unlessFileError(() => manifestIn(folder))?.name;
 }

@@ -2,11 +2,12 @@
  * Finds the project of a program: the real folder (`sourceRoot`) that is mounted into its machine. Gives the paths of
  * the program as it sees them.
  */
-import { existsSync, readFileSync, realpathSync } from 'node:fs';
+import { existsSync, realpathSync } from 'node:fs';
 import { homedir } from 'node:os';
 import { dirname, join, posix, relative, resolve, sep } from 'node:path';
 import { defined } from '../base/assert.ts';
 import { ancestorsOf, contains, nearestWith } from '../base/files/folders.ts';
+import { manifestIn } from '../base/files/manifest.ts';
 import { versionsOf } from '../scenario/programs.ts';
 import type { ProgramPlan } from '../scenario/types.ts';
 import { basePythonOf, binariesOf, commandsOf, cwdOnRealMachine, withInterpreters } from './binaries.ts';
@@ -132,7 +133,5 @@ function mounted(path: string, sourceRoot: string): string {
 }
 
 function isWorkspaceRoot(folder: string): boolean {
-  if (existsSync(join(folder, 'pnpm-workspace.yaml'))) return true;
-  const manifest = join(folder, 'package.json');
-  return existsSync(manifest) && /"workspaces"\s*:/.test(readFileSync(manifest, 'utf8'));
+  return existsSync(join(folder, 'pnpm-workspace.yaml')) || manifestIn(folder)?.workspaces !== undefined;
 }

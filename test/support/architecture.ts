@@ -114,6 +114,7 @@ const packages: ReadonlyMap<string, readonly string[]> = new Map([
       'scenario',
       'scenario/values',
       'search/load',
+      'base/files/manifest.ts',
       'cli/init/entry.ts',
       'cli/init/dependencies.ts',
       'cli/init/node-version.ts',

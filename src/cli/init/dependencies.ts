@@ -1,8 +1,8 @@
 /** Reads the names of the packages on which a project directly depends. */
 import { join } from 'node:path';
 import { z } from 'zod';
+import { lenient, manifestIn } from '../../base/files/manifest.ts';
 import { exists } from '../../base/files/read.ts';
-import { lenient, manifestIn } from './entry.ts';
 import { pythonManifests } from './python.ts';
 import { textOrNothing } from './template.ts';
 import { tomlIn } from './toml.ts';
@@ -24,7 +24,7 @@ export function dependenciesIn(folder: string, language: Language | undefined): 
   }
   const schema = textOrNothing(join(folder, 'prisma/schema.prisma'));
   const provider = /^datasource[^}]*?provider\s*=\s*"(\w+)"/m.exec(schema)?.[1];
-  return [...Object.keys(manifestIn(folder).dependencies ?? {}), ...(provider ? [`prisma (${provider})`] : [])];
+  return [...Object.keys(manifestIn(folder)?.dependencies ?? {}), ...(provider ? [`prisma (${provider})`] : [])];
 }
 
 function goModulesOf(text: string): readonly string[] {

@@ -6,7 +6,8 @@ import { basename, join, relative } from 'node:path';
 import { getTsconfig } from 'get-tsconfig';
 import { z } from 'zod';
 import { withForwardSlashes } from '../../base/files/folders.ts';
-import { kindOf, readText } from '../../base/files/read.ts';
+import { jsonIn, lenient, manifestIn } from '../../base/files/manifest.ts';
+import { kindOf } from '../../base/files/read.ts';
 
 /** An application, and how it starts. */
 export interface EntryPoint {
@@ -31,18 +32,10 @@ interface LinuxStart {
   readonly python?: string | undefined;
 }
 
-/** Treats a malformed value as missing. npm will report it better than `init` could. */
-export const lenient = <Schema extends z.ZodType>(schema: Schema) => schema.optional().catch(undefined);
-const texts = lenient(z.record(z.string(), z.string()));
-const manifest = z.object({ main: lenient(z.string()), scripts: texts, dependencies: texts, devDependencies: texts });
-const nestSettings = z.object({ sourceRoot: z.string().catch('src'), entryFile: z.string().catch('main') });
-
-export function manifestIn(folder: string): z.infer<typeof manifest> {
-  return manifest.parse(objectIn(join(folder, 'package.json')));
-}
+const nestSettings = z.object({ sourceRoot: lenient(z.string()), entryFile: lenient(z.string()) });
 
 export function entryIn(folder: string): EntryPoint | undefined {
-  const { main, scripts = {} } = manifestIn(folder);
+  const { main, scripts = {} } = manifestIn(folder) ?? {};
   if (scripts.start !== undefined) return entryOfCommands(commandsOf('start', scripts), folder);
   // Without a script, `npm start` runs server.js.
   const file = sourceOf('server.js', folder) ?? (main && sourceOf(main, folder));
@@ -107,7 +100,7 @@ function entryOfCommands(commands: readonly Words[], folder: string): EntryPoint
 function nestEntry([action, ...options]: Words, folder: string): EntryPoint | undefined {
   // A word after `start` names one application of a monorepo, or is the value of an option that may change the entry.
   if (action !== 'start' || options.some((word) => !word.startsWith('-'))) return undefined;
-  const { sourceRoot, entryFile } = nestSettings.parse(objectIn(join(folder, 'nest-cli.json')));
+  const { sourceRoot = 'src', entryFile = 'main' } = jsonIn(join(folder, 'nest-cli.json'), nestSettings) ?? {};
   const file = sourceOf(join(sourceRoot, entryFile), folder);
   return file === undefined ? undefined : plainEntry(file);
 }
@@ -128,7 +121,7 @@ function nodeEntry(runner: string, given: Words, folder: string): EntryPoint | u
   }
   const isBareNodemon = runner === 'nodemon' && options.length === 0;
   const [path = isBareNodemon ? '.' : undefined, ...args] = words;
-  const file = path && sourceOf(/^\.\/?$/.test(path) ? (manifestIn(folder).main ?? 'index.js') : path, folder);
+  const file = path && sourceOf(/^\.\/?$/.test(path) ? (manifestIn(folder)?.main ?? 'index.js') : path, folder);
   if (!file) return undefined;
   const preloads = options.filter(([name]) => preloadOption.test(name)).flat();
   const envFiles = options.filter(([name]) => name.startsWith('--env-file'));
@@ -164,16 +157,6 @@ function compilerOptionsIn(folder: string): { readonly outDir?: string; readonly
     return getTsconfig(folder)?.config.compilerOptions ?? {};
   } catch {
     // The file may extend a package that is not installed yet.
-    return {};
-  }
-}
-
-/** A missing or malformed JSON file counts as empty. */
-export function objectIn(path: string): object {
-  const text = kindOf(path) === 'file' ? readText(path) : '';
-  try {
-    return { ...JSON.parse(text.trim()) };
-  } catch {
     return {};
   }
 }

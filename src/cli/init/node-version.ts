@@ -3,8 +3,8 @@ import { join } from 'node:path';
 import intersects from 'semver/ranges/intersects.js';
 import validRange from 'semver/ranges/valid.js';
 import { z } from 'zod';
+import { lenient, manifestIn } from '../../base/files/manifest.ts';
 import { supportedNodeVersions } from '../../base/installation/version.ts';
-import { lenient, objectIn } from './entry.ts';
 import { textOrNothing } from './template.ts';
 import { tomlIn } from './toml.ts';
 
@@ -30,13 +30,6 @@ function isSupported(version: string): boolean {
   return isAlias || (validRange(version) !== null && intersects(version, supportedNodeVersions));
 }
 
-const withNode = lenient(z.object({ node: z.string() }));
-const runtime = z.object({ name: z.string(), version: lenient(z.string()) });
-const manifest = z.object({
-  volta: withNode,
-  devEngines: lenient(z.object({ runtime: z.union([runtime, z.array(runtime)]) })),
-  engines: withNode,
-});
 const miseVersion = z.union([z.string(), z.object({ version: z.string() }).transform(({ version }) => version)]);
 const miseSettings = z.object({ tools: lenient(z.object({ node: miseVersion })) });
 
@@ -48,14 +41,14 @@ function pinsIn(folder: string): readonly NodeVersion[] {
     ...['mise.toml', '.mise.toml']
       .map((name) => join(folder, name))
       .flatMap((each) => statedIn(each, miseSettings.parse(tomlIn(each)).tools?.node)),
-    ...statedIn(file, manifest.parse(objectIn(file)).volta?.node),
+    ...statedIn(file, manifestIn(folder)?.volta?.node),
   ];
 }
 
 /** In the order in which `setup-node` tries the keys. */
 function rangesIn(folder: string): readonly NodeVersion[] {
   const file = join(folder, 'package.json');
-  const { devEngines, engines } = manifest.parse(objectIn(file));
+  const { devEngines, engines } = manifestIn(folder) ?? {};
   const node = [devEngines?.runtime ?? []].flat().find(({ name }) => name.toLowerCase() === 'node');
   return statedIn(file, node?.version || engines?.node);
 }

@@ -2,6 +2,7 @@
 import { isAbsolute, join, relative, resolve } from 'node:path';
 import { stringify } from 'yaml';
 import { ancestorsOf, contains, nearestWith, withForwardSlashes } from '../../base/files/folders.ts';
+import { manifestIn } from '../../base/files/manifest.ts';
 import { exists, readText } from '../../base/files/read.ts';
 import { shellQuoted } from '../../base/shell.ts';
 import { findBinary, installationRemedy } from '../../programs/index.ts';
@@ -14,7 +15,6 @@ import { type Application, applicationIn, type Wishes } from './application.ts';
 import { skeletons } from './clients.ts';
 import type { ComposeFiles } from './compose-files.ts';
 import { languageIn } from './dependencies.ts';
-import { manifestIn } from './entry.ts';
 import { freeName, proposalFor, type ScenarioProposal } from './proposal.ts';
 import { isDatabase, serverOf } from './services.ts';
 import { inFolder, manualPage, type Start, shippedText, startDateLine } from './template.ts';
@@ -81,7 +81,7 @@ function clientKindOf(application: Application, folder: string): string | undefi
     return context === undefined || isDatabase(application.service) ? undefined : languageIn(context);
   }
   if (application.entry.linux !== undefined) return application.entry.linux.language;
-  const { dependencies = {} } = manifestIn(folder);
+  const { dependencies = {} } = manifestIn(folder) ?? {};
   if ('socket.io' in dependencies) return 'socketio';
   return 'ws' in dependencies ? 'websocket' : undefined;
 }
@@ -97,7 +97,7 @@ function stepsOf(
   { client, todos, program, databases = [] }: ScenarioProposal,
   { folder, translation }: Project,
 ): readonly string[] {
-  const { dependencies, devDependencies } = manifestIn(folder);
+  const { dependencies, devDependencies } = manifestIn(folder) ?? {};
   const packages = Object.entries(client.packages)
     .filter(([name]) => !(name in { ...dependencies, ...devDependencies }))
     .map((entry) => entry.join('@'));

@@ -2,9 +2,10 @@
 import { dirname, join, relative, resolve } from 'node:path';
 import { z } from 'zod';
 import { ancestorsOf, withForwardSlashes } from '../../base/files/folders.ts';
+import { lenient } from '../../base/files/manifest.ts';
 import { exists, kindOf, readText } from '../../base/files/read.ts';
 import { shellQuoted } from '../../base/shell.ts';
-import { type EntryPoint, lenient, plainEntry } from './entry.ts';
+import { type EntryPoint, plainEntry } from './entry.ts';
 import { textOrNothing } from './template.ts';
 import { tomlIn } from './toml.ts';
 

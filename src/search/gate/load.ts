@@ -4,6 +4,7 @@ import { realpathSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { isDeepStrictEqual } from 'node:util';
 import { ancestorsOf, nearestWith } from '../../base/files/folders.ts';
+import { manifestIn } from '../../base/files/manifest.ts';
 import { readText } from '../../base/files/read.ts';
 import { optionTexts } from '../../base/option-texts.ts';
 import { binariesOf, imageOfBase, locate, mountsOf, pathsOfImage } from '../../programs/index.ts';
@@ -112,23 +113,17 @@ function isModule(file: string): boolean {
 function packagesOf(module: string): readonly string[] {
   const root = nearestWith('package.json', ancestorsOf(module));
   if (root === undefined || isOfTutti(module)) return [];
-  const manifest = join(root, 'package.json');
+  const file = join(root, 'package.json');
+  const manifest = manifestIn(root);
+  if (manifest === undefined) throw InputError.of(file, 'this file is not a JSON object');
   // The running tutti supplies its own package.
-  const names = dependenciesIn(manifest).filter((name) => name !== 'tutti');
+  const names = Object.keys({ ...manifest.dependencies, ...manifest.devDependencies }).filter(
+    (name) => name !== 'tutti',
+  );
   return names.map((name) => {
     const path = join('node_modules', name);
     const parent = nearestWith(path, ancestorsOf(realpathSync(root)));
-    if (parent === undefined) throw InputError.of(manifest, `${name} is not installed`, `run npm ci in ${root}`);
+    if (parent === undefined) throw InputError.of(file, `${name} is not installed`, `run npm ci in ${root}`);
     return join(parent, path);
   });
-}
-
-function dependenciesIn(manifest: string): readonly string[] {
-  const text = readText(manifest).trim();
-  try {
-    const { dependencies, devDependencies } = JSON.parse(text);
-    return Object.keys({ ...dependencies, ...devDependencies });
-  } catch {
-    throw InputError.of(manifest, 'this file is not a JSON object');
-  }
 }
