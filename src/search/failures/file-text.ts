@@ -11,7 +11,7 @@ import { type Failure, failureFormat, readableFormats, type SavedRun } from './f
 import { runText } from './file-data.ts';
 import { withStoredPaths, withUsablePaths } from './file-paths.ts';
 import { runFileSchema } from './file-schema.ts';
-import { locationOfValue } from './json-position.ts';
+import { locationAt, locationOfValue, syntaxErrorIn } from './json-position.ts';
 import { withCurrentFields, withCurrentNames } from './migration.ts';
 
 /** `file` is the path to which the text will be written, because the paths in the text are relative to it. */
@@ -28,19 +28,21 @@ export function readFailure(text: string, file: string): Failure | ScenarioError
 
 /** Parses a failure file or a saved run. Returns an error with its position if the text is invalid, and never throws. */
 export function readRunFile(text: string, file: string): Failure | SavedRun | ScenarioError {
-  const fileError = (message: string, remedy?: string) => errorAt({ file, line: 1, column: 1 }, message, remedy);
-  let data: unknown;
-  try {
-    data = parseJson(text);
-  } catch (error) {
-    return jsonSyntaxError(error, text, file);
-  }
-  if (!isFailureData(data)) {
-    return fileError('this is not a failure file', 'tutti explore writes failure files');
-  }
+  const run = readUnlessOtherJson(text, file);
+  return (
+    run ?? errorAt({ file, line: 1, column: 1 }, 'this is not a failure file', 'tutti explore writes failure files')
+  );
+}
+
+/** Like `readRunFile`, but undefined for valid JSON of another kind. Invalid JSON may be a damaged failure file. */
+export function readUnlessOtherJson(text: string, file: string): Failure | SavedRun | ScenarioError | undefined {
+  const data = dataOf(text);
+  if (data instanceof SyntaxError) return jsonSyntaxError(data, text, file);
+  if (data === undefined) return undefined;
   const { format } = data;
   if (typeof format === 'number' && !readableFormats.includes(format)) {
-    return fileError(
+    return errorAt(
+      { file, line: 1, column: 1 },
       `the file has format ${format}, but this version of tutti reads format ${readableFormats.join(' or ')}`,
       format > failureFormat ? 'update tutti' : 'run tutti explore again to write a new failure file',
     );
@@ -67,40 +69,30 @@ function schemaError(issues: readonly z.core.$ZodIssue[], text: string, file: st
   );
 }
 
-/** Takes the error's position from the message of `JSON.parse`, which does not always include one. */
-function jsonSyntaxError(error: unknown, text: string, file: string): ScenarioError {
-  const { message } = error as Error;
-  const position = error instanceof JsonDepthError ? error.offset : /position (\d+)/.exec(message)?.[1];
-  const offset = Number(position ?? (/end of JSON/.test(message) ? text.length : 0));
-  const before = text.slice(0, offset).split('\n');
-  const location = { file, line: before.length, column: (before.at(-1)?.length ?? 0) + 1 };
-  const isTruncated = /end of JSON|Unterminated/.test(message) || offset >= text.trimEnd().length;
-  const problem = isTruncated ? 'the file is incomplete' : 'the file is not valid JSON';
-  return errorAt(location, error instanceof JsonDepthError ? message : problem, 'use the file as tutti wrote it');
+function jsonSyntaxError(error: SyntaxError, text: string, file: string): ScenarioError {
+  const errorAtOffset = (offset: number, message: string) =>
+    errorAt(locationAt(text, file, offset), message, 'use the file as tutti wrote it');
+  if (error instanceof JsonDepthError) return errorAtOffset(error.offset, error.message);
+  const { offset, isTruncated } = syntaxErrorIn(text);
+  return errorAtOffset(offset, isTruncated ? 'the file is incomplete' : 'the file is not valid JSON');
 }
 
-/** Two keys are enough, so that a damaged or old failure file gets an error instead of being skipped. */
-function isFailureData(data: unknown): data is { readonly format?: unknown } {
-  if (typeof data !== 'object' || data === null) return false;
-  return ['format', 'case', 'finding', 'scenario'].filter((key) => key in data).length >= 2;
+/** Undefined for JSON of another kind. Two keys are enough, so that a damaged or old failure file is not skipped. */
+function dataOf(text: string): { readonly format?: unknown } | SyntaxError | undefined {
+  try {
+    const data = parseJson(text);
+    if (typeof data !== 'object' || data === null) return undefined;
+    return ['format', 'case', 'finding', 'scenario'].filter((key) => key in data).length >= 2 ? data : undefined;
+  } catch (error) {
+    if (error instanceof SyntaxError) return error;
+    throw error;
+  }
 }
 
 /** Distinguishes failure files from scenarios in JSON. */
 export function isFailureText(text: string): boolean {
-  try {
-    return isFailureData(parseJson(text));
-  } catch {
-    return false;
-  }
-}
-
-/** Whether the text is valid JSON, but neither a failure nor a saved run. Invalid JSON may be a damaged failure file. */
-export function isOtherJson(text: string): boolean {
-  try {
-    return !isFailureData(parseJson(text));
-  } catch {
-    return false;
-  }
+  const data = dataOf(text);
+  return data !== undefined && !(data instanceof SyntaxError);
 }
 
 /** Returns undefined if the file is missing or is not a valid failure file. */

@@ -1,6 +1,7 @@
-/** Finds values in JSON text, so that an error can name a line and a column. */
+/** Finds values and syntax errors in JSON text, so that an error can name a line and a column. */
 
-import { type Node as JsonNode, parseTree } from 'jsonc-parser';
+import { type Node as JsonNode, type ParseError, parseTree } from 'jsonc-parser';
+import { walkBrackets } from '../../base/json-text.ts';
 import type { SourceLocation } from '../../scenario/index.ts';
 
 /** A path from the root of a JSON value: object keys and array indices. */
@@ -14,14 +15,31 @@ export function locationOfValue(text: string, file: string, path: JsonPath): Sou
     if (child === undefined) break;
     node = child;
   }
-  const before = text.slice(0, node?.offset ?? 0).split('\n');
+  return locationAt(text, file, node?.offset ?? 0);
+}
+
+/**
+ * The first syntax error of invalid JSON. The messages of `JSON.parse` differ between the versions of Node, and some have
+ * no position. A text is truncated if it is valid up to its last token, and a bracket is still open.
+ */
+export function syntaxErrorIn(text: string): { readonly offset: number; readonly isTruncated: boolean } {
+  const errors: ParseError[] = [];
+  treeOf(text, errors);
+  const { offset = 0, length = 0 } = errors[0] ?? {};
+  const end = text.trimEnd().length;
+  const isTruncated = end === 0 || (offset + length >= end && walkBrackets(text) > 0);
+  return { offset: isTruncated ? text.length : offset, isTruncated };
+}
+
+export function locationAt(text: string, file: string, offset: number): SourceLocation {
+  const before = text.slice(0, offset).split('\n');
   return { file, line: before.length, column: (before.at(-1)?.length ?? 0) + 1 };
 }
 
 /** Undefined if the text is nested so deeply that the parser overflows the stack. */
-function treeOf(text: string): JsonNode | undefined {
+function treeOf(text: string, errors: ParseError[] = []): JsonNode | undefined {
   try {
-    return parseTree(text);
+    return parseTree(text, errors, { disallowComments: true });
   } catch (error) {
     if (error instanceof RangeError) return undefined;
     throw error;

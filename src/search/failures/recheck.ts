@@ -16,7 +16,7 @@ import { changesSinceRecording } from './changes.ts';
 import { isAccepted } from './current-findings.ts';
 import { asFound, type Failure, isSameOriginalRun, type SavedRun } from './failure.ts';
 import { type FailureFile, prepareFailure, type RunFile, scenarioFileOf, withErrorsInFile } from './file.ts';
-import { isOtherJson, readRunFile, tryReadFailure } from './file-text.ts';
+import { readRunFile, readUnlessOtherJson, tryReadFailure } from './file-text.ts';
 import { jsonFilesIn } from './folders.ts';
 import { folderToKeepIn, untrustedFoldersOfOwn } from './regressions.ts';
 import { failingReports, type Replay, replay } from './replay.ts';
@@ -73,8 +73,8 @@ export function recheck(file: FileToRecheck, choices: RecheckChoices, onProgress
 
 function recheckFile({ file, isNamed }: FileToRecheck, choices: RecheckChoices, onProgress: () => void): Recheck {
   const text = readText(file);
-  if (!isNamed && isOtherJson(text)) return { state: 'skipped', why: 'no failure file' };
-  const failure = readRunFile(text, file);
+  const failure = isNamed ? readRunFile(text, file) : readUnlessOtherJson(text, file);
+  if (failure === undefined) return { state: 'skipped', why: 'no failure file' };
   if (!('case' in failure)) throw new InputError([failure]);
   if (failure.finding === undefined) return replaySavedRun(open({ file, text, failure }, choices), isNamed, onProgress);
   if (!isNamed && isAllowedExit(failure.finding)) return { state: 'skipped', why: 'an exit that its fault allows' };

@@ -13,7 +13,7 @@ import { isOfSystem } from '../load/system-parts.ts';
 import { type Failure, sourceOf } from './failure.ts';
 import { type FailureFile, prepareFailure } from './file.ts';
 import { isInstalled } from './file-paths.ts';
-import { isOtherJson, readFailure } from './file-text.ts';
+import { readFailure, readUnlessOtherJson } from './file-text.ts';
 import { jsonFilesIn } from './folders.ts';
 import { withRoomsInCase } from './migration.ts';
 import { untrustedFoldersOf } from './untrusted-code.ts';
@@ -41,10 +41,10 @@ export const regressionExpectation: { readonly expect: Expectation; readonly see
  */
 export function regressionFilesOf(scenarioFile: string): readonly string[] {
   return jsonFilesIn(join(dirname(scenarioFile), regressionFolderName)).filter((file) => {
-    const text = readText(file);
-    const failure = readFailure(text, file);
+    const failure = readUnlessOtherJson(readText(file), file);
     // The folder may also hold data of the user's other tests.
-    if (!('case' in failure)) return !isOtherJson(text);
+    if (failure === undefined) return false;
+    if (!('case' in failure) || failure.finding === undefined) return true;
     const { scenario } = failure;
     return scenario === undefined || kindOf(scenario) !== 'file' || realPathOf(scenario) === realPathOf(scenarioFile);
   });

@@ -85,4 +85,21 @@ describe('an invalid failure file', () => {
     expect(read).toMatchObject({ file: 'f.json' });
     expect((read as { message: string }).message).toContain(message);
   });
+
+  it.each(['oops', "'a'", 'tru', '01', '1,', '[1,]', '"a\\x"', '"a', '"a\tb"', '1 // why', '<<<<<<< HEAD', '\u00a01'])(
+    'has the line of its syntax error: %s',
+    (value) => {
+      const wrong = `{\n  "format": 11,\n  "case": { "seed": ${value} },\n  "finding": {}\n}\n`;
+      expect(readFailure(wrong, 'f.json')).toMatchObject({ line: 3, message: 'the file is not valid JSON' });
+    },
+  );
+
+  it('is incomplete wherever it breaks off', () => {
+    const whole = '{\n  "a": [-1.5e3, true, null],\n  "b": { "c": "\\u00e4\\"}" }\n}';
+    for (let length = 0; length < whole.length; length++) {
+      const part = whole.slice(0, length);
+      const line = part.split('\n').length;
+      expect(readFailure(part, 'f.json'), part).toMatchObject({ line, message: 'the file is incomplete' });
+    }
+  });
 });
