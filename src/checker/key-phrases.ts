@@ -62,6 +62,9 @@ const verbsOfFailures: Readonly<Record<string, string>> = {
   'exit-after-fault': 'exits after a fault',
 };
 
+/** A program that ends with exit code 0 may be a finding, but it has not crashed. */
+const verbsOfPlainExits: typeof verbsOfFailures = { ...verbsOfFailures, threw: 'ends', 'crash-loop': 'keeps exiting' };
+
 /** Returns all names that a key can have, given the protocol's custom properties. */
 export function namesOfKeys(properties: readonly PropertyFactory[]): readonly string[] {
   const own = properties.flatMap(({ name, checks }) => Object.keys(checks).map((check) => `${name}/${check}`));
@@ -73,7 +76,9 @@ export function namesOfKeys(properties: readonly PropertyFactory[]): readonly st
 export function describeKey(key: FindingKey): string {
   const { name, program = 'a node' } = key;
   if (isKind(name)) return phrasesOfKinds[name];
-  if (Object.hasOwn(verbsOfFailures, name)) return `${program} ${verbsOfFailures[name]}${describeOrigin(key)}`;
+  const isPlainExit = key.status === 0 && key.function === undefined;
+  const verbs = isPlainExit ? verbsOfPlainExits : verbsOfFailures;
+  if (Object.hasOwn(verbs, name)) return `${program} ${verbs[name]}${describeOrigin(key)}`;
   const property = invariants.find(({ checks }) => Object.hasOwn(checks, name))?.checks[name]?.property;
   return `a node violates ${property === undefined ? name : `${property}/${name}`}`;
 }
