@@ -187,8 +187,12 @@ function judgeExempted(view: View, miss: Miss, exemptions: readonly Exemption[],
   const until = starts[0] ?? (isOpen ? (view.events.at(-1) as Event) : undefined);
   const wait = until !== undefined && message.isAccepted ? judgeWait(view, miss, until) : [];
   if (until !== undefined) expected.allowExemptions('late', id, ['delayed', 'own-exit', 'outside-model']);
+  // A handler error shows that the message has arrived, so it may be late although an earlier fault allows its loss.
+  const arrival = exemptions.find(({ reason }) => reason === 'handler-error')?.from;
+  const mayBeLate = arrival !== undefined && arrival !== until && typeof judgeWait(view, miss, arrival) === 'string';
   if (typeof wait !== 'string') {
-    if (isOutside(miss)) expected.allowExemptions(kind, id, reasons);
+    if (mayBeLate) expected.allow('late', id);
+    if (isOutside(miss) || mayBeLate) expected.allowExemptions(kind, id, reasons);
     else expected.exempt(kind, id, reasons);
     return;
   }
@@ -208,7 +212,9 @@ function judgeDeliveryTimes(view: View, { id, atUs, commit, arrivals }: Message,
     if (first === undefined || first.seq < commit.seq || first.atUs <= atUs + latencyLimitUs) continue;
     if (view.guarantees.to === 'one' && arrivals.some(({ seq }) => seq < first.seq)) continue;
     const earlier = before(view, first);
-    const route = { message: earlier.messages.find((each) => each.id === id)!, receivers: [earlier.sessions[nth]!] };
+    // The delivery itself shows that the system has accepted the message.
+    const message = { ...earlier.messages.find((each) => each.id === id)!, isAccepted: true };
+    const route = { message, receivers: [earlier.sessions[nth]!] };
     const wait = judgeWait(earlier, route, first);
     if (typeof wait !== 'string') expected.exempt('late', id, reasonsOf(wait));
     else if (wait === 'overdue' && isCatchingUp(earlier, route, first)) {
