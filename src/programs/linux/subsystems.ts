@@ -14,13 +14,12 @@ import { Commands } from './processes/commands.ts';
 import { execCalls } from './processes/exec.ts';
 import { identityCalls } from './processes/identity-calls.ts';
 import { limitCalls, ResourceLimits } from './processes/limits.ts';
-import { Polls } from './processes/polls.ts';
 import { prctlCalls } from './processes/prctl.ts';
 import { ProcessTree } from './processes/process-tree.ts';
 import { schedulingCalls } from './processes/scheduling-calls.ts';
+import { Spins } from './processes/spins.ts';
 import { userCalls } from './processes/user-calls.ts';
 import { waitCalls } from './processes/wait-calls.ts';
-import { Yields } from './processes/yields.ts';
 import { signalCalls } from './signals/calls.ts';
 import { Signals } from './signals/signals.ts';
 import { socketCalls } from './sockets/index.ts';
@@ -63,8 +62,7 @@ export const subsystems: readonly (new (kernel: Kernel) => Subsystem)[] = [
   Terminals,
   ProcessTree,
   ResourceLimits,
-  Yields,
-  Polls,
+  Spins,
   UserDevice, // `/dev/tutti`, through which a client program gets the actions of its simulated user
   ClockJumps,
   SignalTimers,

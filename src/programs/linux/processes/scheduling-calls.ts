@@ -17,7 +17,7 @@ export const schedulingCalls: CallTable = {
   sched_getaffinity: getAffinity,
   sched_setaffinity: setAffinity,
   getcpu,
-  // The thread waits after the call has returned: see `yields.ts`.
+  // The thread waits after the call has returned: see `spins.ts`.
   sched_yield: () => 0,
   sched_getscheduler: forThread(() => SCHED_OTHER),
   sched_setscheduler: forThread((call) => ([SCHED_FIFO, SCHED_RR].includes(call.int(1)) ? -errno.EPERM : 0)),

@@ -11,10 +11,10 @@ import { stops } from '../tracer/ptrace.ts';
 import { TracedCall } from '../tracer/traced-call.ts';
 import { BusyWaits } from './busy-waits.ts';
 import type { Hooks } from './hooks.ts';
-import type { Polls, Waiting } from './polls.ts';
+import type { Pauses } from './pauses.ts';
 import type { Preemptions } from './preemptions.ts';
 import type { ThreadRequests } from './requests.ts';
-import type { Yields } from './yields.ts';
+import type { Spins, Waiting } from './spins.ts';
 
 /** Each system call takes this long, as the fastest real ones do. */
 const callNs = 100;
@@ -27,8 +27,8 @@ export interface TaskContext {
   readonly clock: Clock;
   readonly preemptions: Preemptions;
   readonly requests: ThreadRequests;
-  readonly yields: Yields;
-  readonly polls: Polls;
+  readonly spins: Spins;
+  readonly pauses: Pauses;
   /** Records the duration of a timeout. Some generated faults last about as long, to race with the timeout. */
   recordTimeoutDuration(durationUs: number): void;
   /** In the order in which the tasks became runnable. */
@@ -112,14 +112,14 @@ export class Task {
 
   #runToStop(): void {
     const { thread } = this;
-    const { hooks, preemptions, requests, yields, runnable } = this.#context;
+    const { hooks, preemptions, requests, pauses, runnable } = this.#context;
     hooks.onReturnToUserMode(thread, this.#isRestartable);
     this.#isRestartable = false;
     if (thread.process.isStopped || thread.process.isDying) return;
     const busyWaits = this.#busyWaits;
     busyWaits.onResume();
     const stop =
-      yields.removePauses(thread) ??
+      pauses.remove(thread) ??
       requests.stepToLock(thread) ??
       preemptions.attempt(thread, busyWaits, ++this.#runsSinceWait, runnable.size > 1) ??
       busyWaits.run();
@@ -155,13 +155,11 @@ export class Task {
     } else {
       call.log();
       const { deadlineNs } = next.value;
-      const { clock, polls, recordTimeoutDuration } = this.#context;
+      const { clock, spins, recordTimeoutDuration } = this.#context;
       if (deadlineNs !== undefined) recordTimeoutDuration((deadlineNs - clock.nowNs) / 1_000);
-      this.#context.yields.onProgress(this.thread);
-      if (deadlineNs === undefined || deadlineNs > clock.nowNs) {
-        this.#waiting = 'blocked';
-        polls.onBlock(call);
-      } else if (this.#waiting === 'none') this.#waiting = 'expired';
+      const waiting = deadlineNs === undefined || deadlineNs > clock.nowNs ? 'blocked' : 'expired';
+      spins.onWait(call, waiting);
+      if (this.#waiting !== 'blocked') this.#waiting = waiting;
       this.#waitInCall(next.value);
     }
   }
@@ -170,13 +168,12 @@ export class Task {
     call.log(result);
     this.#blocked = undefined;
     this.#isRestartable &&= result === -errno.EINTR;
-    const { clock, polls, yields, requests } = this.#context;
-    const sleep = polls.sleepAfter(call, result, this.#waiting);
+    const { clock, spins, requests } = this.#context;
+    const sleep = spins.sleepAfter(call, result, this.#waiting);
     this.thread.tracee.setResult(result);
-    if (result > 0) yields.onProgress(this.thread);
     // A wait would lose the restart of an interrupted call.
     if (this.#isRestartable) return;
-    const delay = call.name === 'sched_yield' ? yields.onYield(this.thread) : requests.delayAfter(call);
+    const delay = call.name === 'sched_yield' ? undefined : requests.delayAfter(call);
     const isDelayed = (delay?.deadlineNs ?? 0) > clock.nowNs;
     const wait = isDelayed ? delay : (sleep ?? delay);
     if (wait !== undefined) this.#waitInCall(wait);

@@ -71,7 +71,8 @@ int main(int count, char **args) {
   WHEN("count-and-yield") while (!*flag) rounds++, sched_yield();
   WHEN("turns") for (; rounds < 20; rounds++) for (turn = 1; turn != 0;) {}
   WHEN("count-in-register") for (; !*flag; rounds++) __asm__ volatile("" : "+r"(rounds));
-  WHEN("count-in-memory") for (volatile long sum = 0; !*flag;) sum++;
+  // GCC 16 compiles `sum++` to one addition in memory, which never reads the count.
+  WHEN("count-in-memory") for (volatile long sum = 0; !*flag && sum >= 0;) sum++;
   WHEN("statistics") {
     static atomic_long sums[2];
     while (!*flag) sums[0] += 3, sums[1]--;

@@ -1,9 +1,11 @@
 /**
- * Threads that poll without waiting, such as an event loop that always has a task. A poll takes almost no virtual time,
- * but costs a ptrace stop. So a thread that keeps polling sleeps between its polls, as if the scheduler had preempted it.
- * News ends the sleep at once: an event of the machine, or any thread that moves data or blocks.
+ * Threads that spin on system calls, such as a lock that yields, or an event loop that always has a task. Each call that
+ * finds nothing to do is a poll, and so is sched_yield(2). A poll takes almost no virtual time, but costs a ptrace stop.
+ * So a thread that keeps polling sleeps between its polls, as if the scheduler had preempted it. News ends the sleep at
+ * once: an event of the machine, or any thread that moves data or blocks.
  *
  * A computation may also poll between its steps, and looks the same. So the sleeps begin late, and become frequent slowly.
+ * They begin sooner for a thread that keeps yielding in the same state, because it computes nothing.
  */
 import { getOrCreate } from '../../../base/maps.ts';
 import type { MachineEvent } from '../../machine/guest.ts';
@@ -12,7 +14,9 @@ import { errno } from '../kernel/errno.ts';
 import type { Kernel, Subsystem, Thread } from '../kernel/kernel.ts';
 import { i32 } from '../kernel/struct.ts';
 import { type Wait, WaitQueue } from '../kernel/wait.ts';
-import { maxSleepMs } from './busy-waits.ts';
+import { processor } from '../processor/index.ts';
+import { maxSleepMs, parkingMs } from './busy-waits.ts';
+import { Pauses } from './pauses.ts';
 
 /**
  * The polls between two sleeps. Each sleep shortens the period by a quarter, so `min` is reached after about 16,000 polls.
@@ -21,6 +25,9 @@ import { maxSleepMs } from './busy-waits.ts';
 const period = { max: 4096, min: 4, perBlock: 16 };
 /** An event loop needs several turns to handle one message, so this many polls after news do not count. */
 const freePolls = 16;
+/** The yields in a row until the tracer removes pauses, and compares states. Erlang yields 200 times before it blocks. */
+const yieldsUntil = { search: 8, comparison: 256 };
+const stackBytes = 1024;
 
 const namesOf = (names: string) => new Set(names.split(' '));
 /** These are polls even if they report a descriptor, because a loop may ask for a socket that is always writable. */
@@ -43,12 +50,21 @@ interface Loop {
   /** The latest news that the thread has had, and the targets that it has polled since. */
   news: number;
   readonly targets: Set<string>;
+  /** The yields in a row that had this stack pointer. A wait or a positive result ends the row. */
+  yields: number;
+  stack: number;
+  /** The registers and the top of the stack at the last yield. */
+  state: string | undefined;
+  /** The last yields that had the state of the yield before them. */
+  repeats: number;
 }
 
-export class Polls implements Subsystem {
+export class Spins implements Subsystem {
   readonly #kernel: Kernel;
   readonly #loops = new WeakMap<Thread, Loop>();
   readonly #sleepers = new WaitQueue();
+  /** The sleepers whose state repeats. A yield wakes only these, or two threads that count would never let time pass. */
+  readonly #repeaters = new WaitQueue();
   #news = 0;
 
   constructor(kernel: Kernel) {
@@ -63,10 +79,12 @@ export class Polls implements Subsystem {
     this.#onNews();
   }
 
-  onBlock(call: Call): void {
-    this.#onNews();
+  onWait(call: Call, waiting: Waiting): void {
+    if (waiting === 'blocked') this.#onNews();
     const loop = this.#loops.get(call.thread);
     if (loop === undefined) return;
+    loop.yields = 0;
+    if (waiting !== 'blocked') return;
     loop.polls = 0;
     if (loop.period === period.max) return;
     // A thread that blocks where it has polled was only computing.
@@ -77,17 +95,43 @@ export class Polls implements Subsystem {
   /** Returns the sleep of the thread after this call. Call it before the result replaces an argument in its register. */
   sleepAfter(call: Call, result: Result, waiting: Waiting): Wait | undefined {
     if (result > 0 && transfers.has(call.name)) this.#onNews();
-    if (!isPoll(call, result, waiting)) return undefined;
     const loop = getOrCreate(this.#loops, call.thread, newLoop);
-    if (this.#isFree(loop, targetOf(call))) return undefined;
+    if (result > 0) loop.yields = 0;
+    if (!isPoll(call, result, waiting)) return undefined;
+    const sleep = this.#countPoll(loop, targetOf(call)) ? this.#sleep(maxSleepMs, [this.#sleepers]) : undefined;
+    if (call.name !== 'sched_yield') return sleep;
+    this.#countYield(loop, call.thread);
+    if (loop.repeats > 0) return this.#sleep(parkingMs(loop.repeats), [this.#sleepers, this.#repeaters]);
+    this.#repeaters.wake();
+    // Even a sleep of no time lets the other threads run.
+    return sleep ?? this.#sleep(0, []);
+  }
+
+  /** Returns whether the poll ends a period. */
+  #countPoll(loop: Loop, target: string): boolean {
+    if (this.#isFree(loop, target)) return false;
     // A loop over many sockets makes a whole round between two sleeps.
-    if (++loop.polls < Math.max(loop.period, loop.targets.size)) return undefined;
-    const { clock, machine } = this.#kernel;
+    if (++loop.polls < Math.max(loop.period, loop.targets.size)) return false;
+    const { process } = this.#kernel.machine;
     loop.polls = 0;
     loop.period = Math.max(period.min, Math.floor((loop.period * 3) / 4));
     if (loop.period === period.min)
-      machine.process.warn(`polls without waiting, so tutti lets it sleep for up to ${maxSleepMs} ms between polls`);
-    return { queues: [this.#sleepers], deadlineNs: clock.nowNs + maxSleepMs * 1e6, interruption: 'eintr' };
+      process.warn(`polls without waiting, so tutti lets it sleep for up to ${maxSleepMs} ms between polls`);
+    return true;
+  }
+
+  #countYield(loop: Loop, thread: Thread): void {
+    const stack = thread.tracee.get(processor.registers.stack);
+    loop.yields = stack === loop.stack ? loop.yields + 1 : 1;
+    loop.stack = stack;
+    if (loop.yields === yieldsUntil.search) this.#kernel.get(Pauses).planSearch(thread, stack);
+    const state = loop.yields < yieldsUntil.comparison ? undefined : stateOf(thread, stack);
+    loop.repeats = state !== undefined && state === loop.state ? loop.repeats + 1 : 0;
+    loop.state = state;
+  }
+
+  #sleep(ms: number, queues: readonly WaitQueue[]): Wait {
+    return { queues, deadlineNs: this.#kernel.clock.nowNs + ms * 1e6, interruption: 'eintr' };
   }
 
   /** After news, the thread looks at each of its targets before it sleeps again. */
@@ -106,7 +150,21 @@ export class Polls implements Subsystem {
 }
 
 function newLoop(): Loop {
-  return { period: period.max, polls: 0, freePolls, news: 0, targets: new Set() };
+  return {
+    period: period.max,
+    polls: 0,
+    freePolls,
+    news: 0,
+    targets: new Set(),
+    yields: 0,
+    stack: 0,
+    state: undefined,
+    repeats: 0,
+  };
+}
+
+function stateOf({ tracee }: Thread, stack: number): string {
+  return processor.stateOf(tracee.registers) + tracee.memory.peek(stack, stackBytes).toString('latin1');
 }
 
 function isPoll(call: Call, result: Result, waiting: Waiting): boolean {
