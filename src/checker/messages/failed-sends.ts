@@ -71,8 +71,9 @@ export class FailedSends {
   #mayRefuse({ sender, sentSeq }: MessageRecord, atUs: number): boolean {
     const refusable = this.#lastRefusable.get(sender);
     if (refusable === undefined) return false;
-    const { outcome, outcomeUs = -never } = refusable;
-    const hasJustFailed = outcome !== 'acknowledged' && outcomeUs >= atUs - refusalUs;
+    const { outcome, outcomeUs = 0 } = refusable;
+    const hasFailed = outcome !== undefined && outcome !== 'acknowledged';
+    const hasJustFailed = hasFailed && outcomeUs >= atUs - refusalUs;
     return refusable.sentSeq >= sentSeq || hasJustFailed;
   }
 }
