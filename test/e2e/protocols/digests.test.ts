@@ -14,6 +14,7 @@ import { registry } from '../../../src/search/load/built-in-protocols.ts';
  */
 const file = new URL('digests.json', import.meta.url);
 const pinned = JSON.parse(readFileSync(file, 'utf8')) as Record<string, unknown>;
+const isRecording = process.env.UPDATE_DIGESTS === '1';
 const found: Record<string, unknown> = {};
 /** Faults that happened in the scenario that the catalogue names. */
 const shown = new Set<string>();
@@ -27,7 +28,7 @@ const shipped = readdirSync('scenarios', { recursive: true, encoding: 'utf8' })
 
 function check(name: string, value: unknown): void {
   found[name] = value;
-  if (process.env.UPDATE_DIGESTS !== '1') expect(value).toEqual(pinned[name]);
+  if (!isRecording) expect(value).toEqual(pinned[name]);
 }
 
 describe('the scenario', () => {
@@ -64,10 +65,10 @@ describe('the regression', () => {
 });
 
 afterAll(() => {
-  if (process.env.UPDATE_DIGESTS === '1') writeFileSync(file, `${JSON.stringify(found, undefined, 2)}\n`);
+  if (isRecording) writeFileSync(file, `${JSON.stringify(found, undefined, 2)}\n`);
 });
 
-it('pins nothing that is no longer shipped', () => {
+it.skipIf(isRecording)('pins nothing that is no longer shipped', () => {
   expect(Object.keys(pinned).sort()).toEqual(Object.keys(found).sort());
 });
 
