@@ -12,7 +12,7 @@ import {
   type UnmetExpectation,
 } from '../judge/index.ts';
 import type { ModelPlan } from '../scenario/model.ts';
-import type { NodeOutput, RealUsage, RootCause, SparedVolume } from '../simulator/index.ts';
+import { type NodeOutput, type RealUsage, rootCauses, type SparedVolume } from '../simulator/index.ts';
 import type { Evidence, Needs, TimelineRow } from './evidence.ts';
 
 /** The part of a result that reports need. */
@@ -86,25 +86,28 @@ export function isAboutStuckRun({ check }: Finding, { stuck }: Pick<RunResult, '
   return check === stuck?.cause;
 }
 
-export type StuckCause =
-  | RootCause
-  | 'not-ready'
+export const stuckCauses = [
+  ...rootCauses,
+  'not-ready',
   // Programs are busy, and nothing gets through.
-  | 'loop'
+  'loop',
   // A node stays saturated at its `capacity`.
-  | 'overloaded'
-  | 'not-resubscribed'
-  | 'cannot-receive'
-  | 'cannot-send'
+  'overloaded',
+  'not-resubscribed',
+  'cannot-receive',
+  'cannot-send',
   // A client's messages are delivered, but no longer acknowledged.
-  | 'not-acknowledged'
+  'not-acknowledged',
   // A message waits until a later one is sent, as after a lost wake-up.
-  | 'stalled'
+  'stalled',
   // No probe message gets through in a room.
-  | 'probe-unaccepted'
-  | 'read-unanswered'
+  'probe-unaccepted',
+  'read-unanswered',
   // The read of the history at the end of the run does not complete.
-  | 'read-back-short';
+  'read-back-short',
+] as const;
+
+export type StuckCause = (typeof stuckCauses)[number];
 
 export interface Stuck {
   readonly cause: StuckCause;

@@ -1,9 +1,12 @@
 /** Reads a report from its JSON. The file may come from a stranger, so each field is validated. */
 
 import { z } from 'zod';
+import type { FieldsOf } from '../base/schema-fields.ts';
 import { guaranteeValues } from '../contract/index.ts';
-import { entryWaivers } from '../judge/gate.ts';
-import { faultClasses } from '../scenario/index.ts';
+import { entryWaivers, type FindingCount, type NoCount, type Round, type WaivableEntry } from '../judge/gate.ts';
+import { type FailureReport, type Stuck, stuckCauses } from '../run/result.ts';
+import { faultClasses, type KnownFinding } from '../scenario/index.ts';
+import type { Entry } from './entries.ts';
 import { evidenceSchema, timelineRowSchema } from './evidence-schema.ts';
 import { failureSchema, needsSchema } from './failures/file-schema.ts';
 import {
@@ -13,8 +16,21 @@ import {
   scopeFactFields,
   scopeSchema,
 } from './failures/finding-schema.ts';
-import { endings, stages } from './report.ts';
-import { countersSchema } from './totals/counters.ts';
+import type { PlanEntry } from './plan/index.ts';
+import {
+  type BaseResults,
+  endings,
+  type PlanResults,
+  type Report,
+  type ScenarioReport,
+  type Shard,
+  type Suite,
+  stages,
+  type TestOutcome,
+  type UnfinishedRun,
+} from './report.ts';
+import type { TestedCode } from './tested-code.ts';
+import { countersSchema, type RunId } from './totals/counters.ts';
 import {
   backlogSchema,
   countSchema,
@@ -31,11 +47,20 @@ const outputSchema = z.array(z.object({ node: z.string(), lines: textsSchema }))
 
 export const verdictSchema = z.enum(['passed', 'failed', 'inconclusive']);
 
+type IdKey = 'key' | 'faults' | 'waiver';
+
 const idSchema = z.object({
   key: findingKeySchema,
   faults: faultsSchema.describe('the fault classes before the finding'),
   waiver: z.enum(entryWaivers).nullable(),
-});
+} satisfies FieldsOf<Pick<WaivableEntry, IdKey>>);
+
+const stuckSchema = z.object({
+  cause: z.enum(stuckCauses),
+  nodes: textsSchema,
+  output: outputSchema,
+  stalledMessage: z.object({ messageId: z.string(), event: countSchema, atUs: countSchema }).exactOptional(),
+} satisfies FieldsOf<Stuck>);
 
 const failureReportSchema = z.object({
   verdict: verdictSchema,
@@ -45,13 +70,16 @@ const failureReportSchema = z.object({
   timeline: z.array(timelineRowSchema),
   evidence: evidenceSchema.optional(),
   needs: needsSchema.optional(),
-  stuck: z.looseObject({ cause: z.string(), nodes: textsSchema, output: outputSchema }).nullable(),
+  stuck: stuckSchema.nullable(),
   backlogs: z.array(backlogSchema),
   counts: messageCountsSchema,
   guarantees: guaranteesSchema,
-});
+} satisfies FieldsOf<FailureReport>);
 
-const noCountSchema = z.object({ outcome: z.enum(['cannot-run', 'unfinished']), reason: z.string() });
+const noCountSchema = z.object({
+  outcome: z.enum(['cannot-run', 'unfinished']),
+  reason: z.string(),
+} satisfies FieldsOf<NoCount>);
 
 const trialSchema = z.union([
   z.object({
@@ -66,7 +94,7 @@ const trialSchema = z.union([
 const roundSchema = z.object({
   change: countSchema.describe('the affected messages, summed over a few timings'),
   base: countSchema.nullable().describe("the same for the base; null if the change's number has decided"),
-});
+} satisfies FieldsOf<Round>);
 
 const longerRunsSchema = z.union([
   z.object({ outcome: z.literal('measured'), rounds: z.array(roundSchema).min(1) }),
@@ -84,7 +112,7 @@ export const entrySchema = idSchema.extend({
     .describe('set if --for or an interrupt has ended shrinking'),
   trial: trialSchema.optional().describe("with --base: the runs of an entry that the base's search lacks"),
   longerRuns: longerRunsSchema.optional().describe("with --base: the runs of an entry that the base's search has too"),
-});
+} satisfies FieldsOf<Omit<Entry, IdKey>>);
 
 const findingCountsSchema = z.array(
   idSchema.extend({
@@ -93,7 +121,7 @@ const findingCountsSchema = z.array(
     tests: z.record(z.string(), textsSchema),
     messagesByTest: countsSchema,
     messagesBySeed: countsSchema,
-  }),
+  } satisfies FieldsOf<Omit<FindingCount, IdKey | 'hits' | 'served'>>),
 );
 
 export const knownSchema = z.object({
@@ -101,7 +129,7 @@ export const knownSchema = z.object({
   faults: z.union([z.literal('any'), faultsSchema]),
   ...scopeSchema.shape,
   reason: z.string(),
-});
+} satisfies FieldsOf<KnownFinding>);
 
 const suiteSchema = z.object({
   isRegression: z.boolean(),
@@ -121,7 +149,7 @@ const suiteSchema = z.object({
   known: z.array(knownSchema),
   sometimes: textsSchema,
   to: z.enum(guaranteeValues.to),
-});
+} satisfies FieldsOf<Suite>);
 
 export const plannedTestSchema = z.object({
   name: z.string(),
@@ -132,7 +160,7 @@ export const plannedTestSchema = z.object({
   hasVirtualUsers: z.boolean(),
   job: countSchema.describe('tests with the same job share a run'),
   costUs: z.number(),
-});
+} satisfies FieldsOf<PlanEntry>);
 
 const outcomeSchema = z.object({
   name: z.string(),
@@ -143,7 +171,7 @@ const outcomeSchema = z.object({
   slowestDeliveryUs: countSchema,
   hasHarmlessPowerLoss: z.boolean().describe('no power loss of the test met unsynced data or a message in flight'),
   wallMs: z.number(),
-});
+} satisfies FieldsOf<TestOutcome>);
 
 export const planSchema = z.object({
   entries: z.array(plannedTestSchema),
@@ -154,7 +182,7 @@ export const planSchema = z.object({
   selection: textsSchema.optional(),
   defaultSize: countSchema.optional(),
   jobCount: countSchema.optional(),
-});
+} satisfies FieldsOf<PlanResults>);
 
 const unfinishedSchema = runSchema.extend({
   isAtDeadline: z.boolean().describe('whether --for or an interrupt has cut the run off, so that it counts as not run'),
@@ -165,7 +193,7 @@ const unfinishedSchema = runSchema.extend({
   output: outputSchema.optional(),
   traffic: textsSchema.optional(),
   spent: usageSchema.optional(),
-});
+} satisfies FieldsOf<Omit<UnfinishedRun, keyof RunId>>);
 
 const hashesSchema = z.record(z.string(), z.string());
 const codeSchema = z.object({
@@ -173,7 +201,7 @@ const codeSchema = z.object({
   binaries: hashesSchema,
   files: hashesSchema,
   folders: hashesSchema,
-});
+} satisfies FieldsOf<TestedCode>);
 
 export const baseSchema = z.object({
   findingCounts: findingCountsSchema,
@@ -187,7 +215,7 @@ export const baseSchema = z.object({
   hasScenario: z.boolean(),
   scenarioHash: z.string().nullable(),
   code: codeSchema.nullable(),
-});
+} satisfies FieldsOf<BaseResults>);
 
 export const scenarioSchema = z.object({
   suite: suiteSchema,
@@ -203,7 +231,7 @@ export const scenarioSchema = z.object({
   isStoppedByRepeats: z.boolean().describe('whether the search ended because ten failing seeds brought no new entry'),
   code: codeSchema,
   base: baseSchema.nullable(),
-});
+} satisfies FieldsOf<ScenarioReport>);
 
 export const errorSchema = z.object({
   file: z.string().describe('the file or command-line option with the mistake'),
@@ -217,7 +245,7 @@ export const errorSchema = z.object({
 const maxShards = 999_999;
 
 const shardSchema = z
-  .object({ index: countSchema.min(1), of: countSchema.max(maxShards) })
+  .object({ index: countSchema.min(1), of: countSchema.max(maxShards) } satisfies FieldsOf<Shard>)
   .refine(({ index, of }) => index <= of);
 
 export const savedReportSchema = z.object({
@@ -234,4 +262,4 @@ export const savedReportSchema = z.object({
   ),
   bug: z.object({ message: z.string(), stack: z.string() }).nullable(),
   measured: z.object({ wallMs: z.number(), workers: countSchema }),
-});
+} satisfies FieldsOf<Report>);

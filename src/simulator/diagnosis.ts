@@ -17,7 +17,9 @@ export interface Symptom<Cause extends string = string> {
   readonly origin?: ErrorOrigin | undefined;
 }
 
-export type RootCause = 'crash-loop' | 'exited' | 'unknown-host' | 'dead-connection';
+export const rootCauses = ['crash-loop', 'exited', 'unknown-host', 'dead-connection'] as const;
+
+export type RootCause = (typeof rootCauses)[number];
 
 /** The last lines that a node has printed. */
 export interface NodeOutput {

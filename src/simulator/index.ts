@@ -12,6 +12,7 @@ export {
   type RealUsage,
   type Remarks,
   type RootCause,
+  rootCauses,
   type Symptom,
 } from './diagnosis.ts';
 export { type CheckpointOptions, type Checkpoints, type DivergenceWindow, findDivergence } from './digest/digest.ts';

@@ -1,4 +1,4 @@
-/** A recorded case has no seed, and lists each step and each decision. It repeats its run exactly, also from a file. */
+/** A recorded case has no seed, and lists each action and each decision. It repeats its run exactly, also from a file. */
 import { describe, expect, it } from 'vitest';
 import { prepareScenario } from '../../src/api/inputs.ts';
 import type { RunOptions } from '../../src/run/index.ts';
@@ -93,7 +93,7 @@ describe('a recorded case', () => {
     const recorded = recordedCase(options);
     const byId = ({ pins, faults, ...rest }: Case) => ({
       ...rest,
-      faults: faults.map((step) => ({ ...step, timing: { ...step.timing, choices: undefined } })),
+      faults: faults.map((action) => ({ ...action, timing: { ...action.timing, choices: undefined } })),
       pins: new Map([...pins, ...faults.flatMap(overridesOf)].map(({ decision, value }) => [idOf(decision), value])),
     });
     expect(byId(recordedCase({ ...options, case: recorded }))).toEqual(byId(recorded));

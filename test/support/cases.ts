@@ -19,7 +19,7 @@ export interface WrittenPhase {
 }
 
 /**
- * Adds tests to a case. Their steps are entries of a scenario, and may also have `trips`, `every-trips`, `through` and
+ * Adds tests to a case. Their actions are entries of a scenario, and may also have `trips`, `every-trips`, `through` and
  * `in-startup`. The tests replace the generated messages.
  *
  * @example
@@ -29,16 +29,16 @@ export function withTests(given: Case, written: Readonly<Record<string, readonly
   const earlier: ScheduledFault[] = [...faultsOf(given)];
   const withId = (entry: Data) => {
     const { trips, through, 'in-startup': isInStartup, ...rule } = entry;
-    const step = defined(withIds([faultSchema.parse(rule)], earlier)[0], 'a step');
-    earlier.push(step);
-    return { id: step.id, ...entry };
+    const action = defined(withIds([faultSchema.parse(rule)], earlier)[0], 'an action');
+    earlier.push(action);
+    return { id: action.id, ...entry };
   };
   const tests = Object.entries(written).map(([name, phases]) => {
     const test = testSchema.parse({
       name,
       phases: phases.map((each) => ({ ...each, faults: each.faults?.map(withId) })),
     });
-    const ofModel = (step: ScheduledFault) => ({ ...step, ...withDefaultsOfModel(step, given.model) });
+    const ofModel = (action: ScheduledFault) => ({ ...action, ...withDefaultsOfModel(action, given.model) });
     return { name, phases: test.phases.map((phase) => ({ ...phase, faults: phase.faults.map(ofModel) })) };
   });
   const workload = { ...given.workload, broadcasts: 0 };

@@ -20,5 +20,5 @@ export function simulateChanged(source: ScenarioSource, change: (given: Case) =>
 
 /** Lets each fault wait for an event of the first boot. */
 export function withFaultsInStartup(given: Case): Case {
-  return { ...given, faults: given.faults.map((step) => ({ ...step, isInStartup: true })) };
+  return { ...given, faults: given.faults.map((action) => ({ ...action, isInStartup: true })) };
 }

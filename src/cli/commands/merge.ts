@@ -79,8 +79,7 @@ function readShard(file: string, untrusted: UntrustedCode, build: string): Repor
       const { path, message } = itemAt(parsed.error.issues, 0);
       return errorOf(`is incomplete or damaged: ${path.join('.')}: ${message}`);
     }
-    // The schema does not look into the fields of a run that no report reads.
-    const report = parsed.data as unknown as Report;
+    const report: Report = parsed.data;
     // The judge asserts that the entries fit the counters.
     judgeReport(report);
     // The failure files of the merged report name that code too, but no longer lie beside it.

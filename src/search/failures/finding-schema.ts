@@ -1,10 +1,15 @@
 /** A finding as JSON: in failure files, and in reports. */
 
 import { z } from 'zod';
-import { exemptionReasons } from '../../checker/index.ts';
-import { findingKinds } from '../../contract/index.ts';
+import type { FieldsOf } from '../../base/schema-fields.ts';
+import { exemptionReasons, type MessageCounts } from '../../checker/index.ts';
+import type { Ledger, LedgerEntry } from '../../checker/messages/ledger.ts';
+import type { Outage } from '../../checker/messages/outages.ts';
+import type { FindingKey } from '../../contract/finding-key.ts';
+import { type ContentDifference, findingKinds } from '../../contract/index.ts';
+import type { Finding, ScopeFacts } from '../../judge/verdict.ts';
 import { faultClasses } from '../../scenario/index.ts';
-import { servedValues } from '../../scenario/known.ts';
+import { type KnownScope, servedValues } from '../../scenario/known.ts';
 
 const countSchema = z.int().nonnegative();
 
@@ -14,12 +19,15 @@ export const findingKeySchema = z
     program: z.string().optional(),
     status: z.union([z.int(), z.string()]).optional(),
     function: z.string().optional(),
-  })
+  } satisfies FieldsOf<FindingKey>)
   .describe("the key that identifies a finding, as used in a scenario's `known` list");
 
 const servedSchema = z.enum(servedValues).optional().describe('for stuck: how far new messages still got');
 
-export const scopeSchema = z.strictObject({ at: z.array(z.string()).readonly().optional(), served: servedSchema });
+export const scopeSchema = z.strictObject({
+  at: z.array(z.string()).readonly().optional(),
+  served: servedSchema,
+} satisfies FieldsOf<KnownScope>);
 
 export const scopeFactFields = {
   hits: z
@@ -28,7 +36,7 @@ export const scopeFactFields = {
     .optional()
     .describe("for each fault of the finding's test, the programs or tiers that it has hit"),
   served: servedSchema,
-};
+} satisfies FieldsOf<ScopeFacts>;
 
 const waiverSchema = z.union([
   z.strictObject({ by: z.enum(['expect', 'base']) }),
@@ -46,7 +54,7 @@ const differenceSchema = z
     gotLength: countSchema,
     sent: z.string(),
     got: z.string(),
-  })
+  } satisfies FieldsOf<ContentDifference>)
   .describe('where an altered message first differs, in characters, with an excerpt of each text');
 
 /** Allows unknown keys, because a protocol's custom property check may add its own fields to a finding. */
@@ -86,21 +94,47 @@ export const findingSchema = z.object({
   file: z.string().exactOptional().describe("the name of the file with the key's function"),
   where: z.string().exactOptional().describe('file:line:column in user code'),
   error: z.string().exactOptional().describe('the exception or failed assertion of user code'),
-});
+} satisfies FieldsOf<Finding>);
+
+const ledgerEntrySchema = z.object({
+  message: z.string(),
+  room: z.string(),
+  receiver: z.string().nullable(),
+  reason: z.enum(exemptionReasons),
+  fault: z
+    .object({
+      name: z.string(),
+      nodes: z.array(z.string()),
+      startUs: z.number().nullable(),
+      endUs: z.number().nullable(),
+    })
+    .nullable(),
+} satisfies FieldsOf<LedgerEntry>);
+
+const ledgerSchema = z.object({
+  total: countSchema,
+  delivered: countSchema,
+  notExpected: countSchema,
+  tolerated: countSchema,
+  findings: countSchema,
+  undecided: countSchema,
+  toleratedLosses: z.array(ledgerEntrySchema),
+  undecidedLosses: z.array(ledgerEntrySchema),
+} satisfies FieldsOf<Ledger>);
+
+const outageSchema = z.object({
+  receiver: z.string().nullable(),
+  room: z.string(),
+  startUs: z.number(),
+  durationUs: z.number(),
+} satisfies FieldsOf<Outage>);
 
 export const messageCountsSchema = z.object({
   sent: countSchema,
   acknowledged: countSchema,
   violated: z.partialRecord(z.enum(findingKinds), countSchema),
   exempted: z.array(z.object({ kind: z.enum(findingKinds), reason: z.enum(exemptionReasons), count: countSchema })),
-  ledger: z.looseObject({
-    total: countSchema,
-    delivered: countSchema,
-    notExpected: countSchema,
-    tolerated: countSchema,
-    findings: countSchema,
-    undecided: countSchema,
-  }),
-  longestOutage: z.looseObject({}).nullable(),
-  isLowerBound: z.literal(true).optional(),
-});
+  ledger: ledgerSchema,
+  longestOutage: outageSchema.nullable(),
+  isLowerBound: z.literal(true).exactOptional(),
+} satisfies FieldsOf<MessageCounts>);

@@ -61,7 +61,7 @@ it('prints one object under --json, with the record of the finding', async () =>
 });
 
 it('finds the bug at another step if its fault no longer happens', async () => {
-  const faults = failure.case.faults.map((step) => ({ ...step, timing: { ...step.timing, nth: 999 } }));
+  const faults = failure.case.faults.map((action) => ({ ...action, timing: { ...action.timing, nth: 999 } }));
   const { exitCode, variations } = await projectWith({
     ...failure,
     fingerprint: hidden.fingerprint,

@@ -92,7 +92,7 @@ describe('tutti replay', () => {
 
   it('does not call a shrunk failure fixed if its fault waits for an event that never comes', async () => {
     const when = { after: 'c1 sends nothing #1', delayUs: 0 };
-    const faults = recorded.faults.map((step) => ({ ...step, timing: { ...step.timing, when } }));
+    const faults = recorded.faults.map((action) => ({ ...action, timing: { ...action.timing, when } }));
     const record = await recordOf({ ...repaired, case: { ...recorded, faults } });
     expect(record).toMatchObject({ exitCode: 3, answer: 'cannot-run', questions: [{ kind: 'expectation' }] });
   });
@@ -189,7 +189,7 @@ describe('tutti replay', () => {
   it('cuts no line of a listing', async () => {
     const { timeline } = await recordOf(failure, { follow: 'chat1' });
     const { printed } = await replayed(failure, { follow: 'chat1' });
-    expect(timeline.some((step: TimelineRow) => step.text.length > maxColumns)).toBe(true);
+    expect(timeline.some((row: TimelineRow) => row.text.length > maxColumns)).toBe(true);
     for (const step of timeline) expect(printed).toContain(step.text);
   });
 

@@ -43,13 +43,13 @@ describe('each format', () => {
 
   it('has all parts of a block', () => {
     const source = { file: 'server.mjs', line: 21 };
-    const step = { atUs: 1, event: 1, actor: 'db', source, rank: 0 };
+    const row = { atUs: 1, event: 1, actor: 'db', source, rank: 0 };
     const search = failingWith({
-      paths: { columns: ['1st copy', '2nd copy'], rows: [{ ...step, text: 'PUBLISH', cells: ['1s', 'never'] }] },
-      steps: [{ ...step, text: 'HTTP 401', mark: 'fault' }],
+      paths: { columns: ['1st copy', '2nd copy'], rows: [{ ...row, text: 'PUBLISH', cells: ['1s', 'never'] }] },
+      steps: [{ ...row, text: 'HTTP 401', mark: 'fault' }],
       faults: ['a crash'],
       custody: [{ node: 'db', text: 'had it in a file', rank: 0 }],
-      connections: [{ text: 'db wrote this', requests: [{ ...step, text: 'WATCH' }], rank: 0 }],
+      connections: [{ text: 'db wrote this', requests: [{ ...row, text: 'WATCH' }], rank: 0 }],
       codeFrame: { source, lines: [{ line: 21, text: 'append(log)' }] },
       missing: 'source lines',
     });

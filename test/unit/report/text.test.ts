@@ -25,20 +25,20 @@ function summaryWith(text: string): Summary {
       { isDown: true, values: [text] },
     ],
   };
-  const step = { atUs: 1, event: 1, actor: text, text, source };
+  const timelineRow = { atUs: 1, event: 1, actor: text, text, source };
   const block = {
     title: text,
     guarantee: 'persisted',
     sentences: [text],
-    paths: { columns: ['c1-1', 'c1-2'], rows: [{ ...step, cells: ['0.101s [1]', 'only later'] }] },
+    paths: { columns: ['c1-1', 'c1-2'], rows: [{ ...timelineRow, cells: ['0.101s [1]', 'only later'] }] },
     steps: [
-      { ...step, mark: 'fault' as const },
+      { ...timelineRow, mark: 'fault' as const },
       { atUs: 12e6, actor: 'c1', text, mark: 'violation' as const },
     ],
     stateTable: { messages: ['c1-1', 'c2-1'], nodes: [text, 's2'], fields: [text], rows: [row] },
     omitted: 2,
     custody: [{ node: text, text }],
-    connections: [{ text, requests: [step] }],
+    connections: [{ text, requests: [timelineRow] }],
     codeFrame: { source, lines: [{ line: 9, text }] },
     facts,
   };

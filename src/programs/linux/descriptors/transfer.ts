@@ -3,7 +3,7 @@
 import { defined } from '../../../base/assert.ts';
 import type { Call } from '../kernel/call.ts';
 import { CallFailure, fail } from '../kernel/errno.ts';
-import type { Memory } from '../kernel/memory.ts';
+import type { ProcessMemory } from '../kernel/memory.ts';
 import { array, i64, struct } from '../kernel/struct.ts';
 import type { Blocking } from '../kernel/wait.ts';
 import { raiseSigpipe } from '../signals/signals.ts';
@@ -38,7 +38,7 @@ export function singleVector(call: Call): Vectors {
   return call.long(2) < 0 ? fail('EFAULT') : [{ address: call.pointer(1), length: call.long(2) }];
 }
 
-export function readVectors(memory: Memory, address: number, count: number): Vectors {
+export function readVectors(memory: ProcessMemory, address: number, count: number): Vectors {
   if (count < 0 || count > IOV_MAX) fail('EINVAL');
   const vectors = memory.get(address, array(iovec, count));
   return vectors.some(({ length }) => length < 0) ? fail('EINVAL') : vectors;
@@ -48,12 +48,12 @@ export function totalLength(vectors: Vectors): number {
   return vectors.reduce((sum, { length }) => sum + length, 0);
 }
 
-export function gather(memory: Memory, vectors: Vectors): Buffer {
+export function gather(memory: ProcessMemory, vectors: Vectors): Buffer {
   const parts = vectors.map(({ address, length }) => memory.read(address, length));
   return parts.length === 1 ? defined(parts[0], 'the only part') : Buffer.concat(parts);
 }
 
-export function scatter(memory: Memory, vectors: Vectors, bytes: Uint8Array): void {
+export function scatter(memory: ProcessMemory, vectors: Vectors, bytes: Uint8Array): void {
   let offset = 0;
   for (const { address, length } of vectors) {
     if (offset >= bytes.length) return;

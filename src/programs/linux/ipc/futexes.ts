@@ -3,7 +3,7 @@ import { getOrCreate } from '../../../base/maps.ts';
 import type { Result } from '../kernel/call.ts';
 import { CallFailure, fail } from '../kernel/errno.ts';
 import type { Subsystem, Thread } from '../kernel/kernel.ts';
-import type { Memory } from '../kernel/memory.ts';
+import type { ProcessMemory } from '../kernel/memory.ts';
 import { i32, i64, struct } from '../kernel/struct.ts';
 import type { WaitQueue } from '../kernel/wait.ts';
 import { processor } from '../processor/index.ts';
@@ -181,7 +181,7 @@ export class Futexes implements Subsystem {
 }
 
 /** get_robust_list(2). The lowest bit of a link marks priority inheritance. The entry in progress comes last. */
-function* robustFutexAddresses(memory: Memory, head: number): Generator<number> {
+function* robustFutexAddresses(memory: ProcessMemory, head: number): Generator<number> {
   const { first, futexOffset, inProgress } = memory.get(head, robustListHead);
   const entryOf = (link: number) => link - (link % 2);
   let entry = entryOf(first);

@@ -1,7 +1,7 @@
 /** A system call as its handler in the simulated kernel sees it, and the tables of handlers. */
 import type { ErrnoName } from './errno.ts';
 import type { Kernel, LinuxProcess, Thread } from './kernel.ts';
-import type { Argument, Memory } from './memory.ts';
+import type { Argument, ProcessMemory } from './memory.ts';
 import type { Blocking } from './wait.ts';
 
 /** A negative result is an error number. */
@@ -29,7 +29,7 @@ export interface Call {
   readonly kernel: Kernel;
   readonly process: LinuxProcess;
   readonly thread: Thread;
-  readonly memory: Memory;
+  readonly memory: ProcessMemory;
   /** An argument of type `int`. Indexes count from 0. */
   int(index: number): number;
   uint(index: number): number;

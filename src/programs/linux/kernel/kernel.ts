@@ -9,7 +9,7 @@ import { allCpus } from '../system/hardware.ts';
 import type { Tracee } from '../tracer/tracee.ts';
 import type { Clock } from './clock.ts';
 import { type Credentials, firstCredentials } from './credentials.ts';
-import type { Memory } from './memory.ts';
+import type { ProcessMemory } from './memory.ts';
 import { WaitQueue } from './wait.ts';
 
 export interface Kernel {
@@ -143,7 +143,7 @@ export class Thread {
     this.process.credentials = credentials;
   }
 
-  get memory(): Memory {
+  get memory(): ProcessMemory {
     return this.tracee.memory;
   }
 }

@@ -6,7 +6,7 @@ const PATH_MAX = 4096;
 const minPageBytes = 4096;
 export const MAX_RW_COUNT = 0x7ffff000;
 
-export abstract class Memory {
+export abstract class ProcessMemory {
   /** Returns a copy. */
   abstract read(address: number, length: number): Buffer;
   abstract write(address: number, bytes: Uint8Array): void;

@@ -9,7 +9,7 @@ import { Futexes } from '../ipc/futexes.ts';
 import type { Call, CallTable, Result } from '../kernel/call.ts';
 import { afterExec } from '../kernel/credentials.ts';
 import { CallFailure, errorName, ProgramViolation } from '../kernel/errno.ts';
-import type { Memory } from '../kernel/memory.ts';
+import type { ProcessMemory } from '../kernel/memory.ts';
 import { i64 } from '../kernel/struct.ts';
 import { processor } from '../processor/index.ts';
 import { auxvRandomBytes, prepareProgram } from '../tracer/new-program.ts';
@@ -98,7 +98,7 @@ function executeCopy(call: Call, descriptor: number, args: ExecStrings, env: Exe
   return result;
 }
 
-function pointersAt(memory: Memory, address: number): number[] {
+function pointersAt(memory: ProcessMemory, address: number): number[] {
   const pointers: number[] = [];
   while (address !== 0) {
     const pointer = memory.get(address + pointers.length * i64.size, i64);

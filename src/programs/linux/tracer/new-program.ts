@@ -3,7 +3,7 @@
 import { closeSync, openSync, writeSync } from 'node:fs';
 import { assert, defined } from '../../../base/assert.ts';
 import type { Credentials } from '../kernel/credentials.ts';
-import type { Memory } from '../kernel/memory.ts';
+import type { ProcessMemory } from '../kernel/memory.ts';
 import { i64, struct } from '../kernel/struct.ts';
 import { processor } from '../processor/index.ts';
 import { sharedAddress } from '../processor/processor.ts';
@@ -75,7 +75,7 @@ function idEntries({ uid, gid }: Credentials): Readonly<Record<number, number>> 
 }
 
 /** The stack holds the number of arguments, the arguments, null, the environment, null, and this vector. */
-function* auxiliaryVector(memory: Memory, stack: number) {
+function* auxiliaryVector(memory: ProcessMemory, stack: number) {
   let address = stack + (memory.get(stack, i64) + 2) * i64.size;
   while (memory.get(address, i64) !== 0) address += i64.size;
   for (address += i64.size; ; address += auxiliaryEntry.size) {
@@ -85,7 +85,7 @@ function* auxiliaryVector(memory: Memory, stack: number) {
   }
 }
 
-function findPatches(memory: Memory, vdso: number): readonly Patch[] {
+function findPatches(memory: ProcessMemory, vdso: number): readonly Patch[] {
   const replacements = new Map(Object.entries(processor.sharedCode));
   const symbols = [...symbolsOf((offset, length) => memory.read(vdso + offset, length))];
   assert(symbols.length > 0, 'the vDSO has a symbol table');

@@ -1,6 +1,6 @@
 /** The memory of a real thread, through process_vm_readv(2). Unlike /proc/PID/mem, it respects page protections. */
 import { fail } from '../kernel/errno.ts';
-import { MAX_RW_COUNT, Memory } from '../kernel/memory.ts';
+import { MAX_RW_COUNT, ProcessMemory } from '../kernel/memory.ts';
 import type { CType } from '../kernel/struct.ts';
 import { addressOf, libc } from './libc.ts';
 
@@ -16,7 +16,7 @@ let transferAddress: number | undefined;
 
 type Copy = (...parameters: number[]) => number;
 
-export class RemoteMemory extends Memory {
+export class RemoteMemory extends ProcessMemory {
   /** 0 once the thread is gone. */
   realTid: number;
 

@@ -4,7 +4,7 @@ import { defined } from '../../../base/assert.ts';
 import type { Call, Result } from '../kernel/call.ts';
 import { errorName } from '../kernel/errno.ts';
 import type { Kernel, LinuxProcess, Thread } from '../kernel/kernel.ts';
-import type { Argument, Memory } from '../kernel/memory.ts';
+import type { Argument, ProcessMemory } from '../kernel/memory.ts';
 import { i32 } from '../kernel/struct.ts';
 import { processor } from '../processor/index.ts';
 
@@ -20,7 +20,7 @@ export class TracedCall implements Call {
   readonly kernel: Kernel;
   readonly process: LinuxProcess;
   readonly thread: Thread;
-  readonly memory: Memory;
+  readonly memory: ProcessMemory;
   /** By index of the argument. Only for the log. */
   #strings: string[] | undefined;
 

@@ -22,16 +22,22 @@ it('shows every text of a summary, and escapes it', () => {
     { label: hostile(), lines: [hostile()] },
     { label: hostile(), lines: [hostile()], kind: 'command' },
   ];
-  const step = () => ({ atUs: 1, event: 1, actor: hostile(), text: hostile(), source: { file: hostile(), line: 1 } });
+  const timelineRow = () => ({
+    atUs: 1,
+    event: 1,
+    actor: hostile(),
+    text: hostile(),
+    source: { file: hostile(), line: 1 },
+  });
   const block: FindingBlock = {
     title: hostile(),
     guarantee: hostile(),
     sentences: [hostile(), hostile()],
-    paths: { columns: [hostile()], rows: [{ ...step(), cells: [hostile()] }] },
-    steps: [{ ...step(), mark: 'fault' }],
+    paths: { columns: [hostile()], rows: [{ ...timelineRow(), cells: [hostile()] }] },
+    steps: [{ ...timelineRow(), mark: 'fault' }],
     omitted: 1,
     custody: [{ node: hostile(), text: hostile() }],
-    connections: [{ text: hostile(), requests: [step()] }],
+    connections: [{ text: hostile(), requests: [timelineRow()] }],
     codeFrame: { source: { file: hostile(), line: 2 }, lines: [1, 2].map((line) => ({ line, text: hostile() })) },
     facts: facts(),
   };

@@ -48,7 +48,7 @@ describe('the busiest node', () => {
 });
 
 describe('the load of a tier with a capacity', () => {
-  /** By second, in a run whose steps are an eighth of a second. */
+  /** By second, in a run whose buckets are an eighth of a second. */
   const gatewayLoads = (loads: TierLoads, endUs: number) =>
     loads.measure(endUs).series.tiers[0]!.values.filter((_, step) => step % 8 === 0);
 
@@ -67,7 +67,7 @@ describe('the load of a tier with a capacity', () => {
     expect(gatewayLoads(loads, 3_200_000)).toEqual([1_000_000, 200_000, 0, 200_000]);
   });
 
-  it('is the busiest second of any node in each step, and its peak is that of the busiest node', async () => {
+  it('is the busiest second of any node in each bucket, and its peak is that of the busiest node', async () => {
     const burst = fc.record({ id: fc.constantFrom(1, 2), gapMs: fc.nat(1_500), units: fc.nat(1_500) });
     await fc.assert(
       fc.property(fc.array(burst, { maxLength: 30 }), fc.nat(600_000), (bursts, idleMs) => {
@@ -109,7 +109,7 @@ describe('the load of a tier without a capacity', () => {
     expect(clients).toEqual({ name: 'client', nodes: 2, unit: 'packets', values: [1, 0, 3, 0] });
   });
 
-  it('keeps all packets of a day in a bounded number of steps', () => {
+  it('keeps all packets of a day in a bounded number of buckets', () => {
     const { loads } = watched();
     for (let minute = 0; minute < 1_440; minute++) loads.onSend(1, 3, minute * 60 * secondUs);
     const { values } = loads.measure(86_400 * secondUs).series.tiers[1]!;

@@ -10,6 +10,8 @@ it('a recorded crash right after a boot waits for the handler of that boot', () 
     faults: [{ at: 10ms, crash: chat1, restart: 10ms }, { at: 300ms, crash: chat1, restart: 10ms }]`);
   const recorded = recordedCase(statedOptions(system));
   const when = { after: 'chat1 boot #2', delayUs: 0 };
-  const faults = recorded.faults.map((step, nth) => (nth === 0 ? step : { ...step, timing: { ...step.timing, when } }));
+  const faults = recorded.faults.map((action, nth) =>
+    nth === 0 ? action : { ...action, timing: { ...action.timing, when } },
+  );
   expect(runCase({ system, case: { ...recorded, faults } }).result.verdict).toBe('passed');
 });

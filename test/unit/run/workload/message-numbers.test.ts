@@ -49,7 +49,7 @@ describe('a scenario', () => {
     expect(messages.filter((id) => !id.startsWith('c3'))).toEqual(['c2-3', 'c1-4', 'c1-5', 'c1-6', 'c1-7']);
   });
 
-  it('has no step with a number that the case has not reserved', () => {
+  it('has no action with a number that the case has not reserved', () => {
     expect(findBrokenInvariant({ ...stated, lastMessageNumber: 2 })).toContain('last-message-number');
   });
 });
@@ -79,7 +79,7 @@ describe('a run of tests', () => {
     expect(runOf(alone).messages).toEqual(['c2-3', 'c2-4']);
   });
 
-  it('keeps the ids of the final probes when recorded steps are removed', () => {
+  it('keeps the ids of the final probes when recorded actions are removed', () => {
     const { execution, probes } = runOf(shared);
     const recorded = recordedCaseOf(execution);
     expect(runOf(recorded).probes).toEqual(probes);

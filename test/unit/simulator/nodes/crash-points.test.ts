@@ -94,7 +94,7 @@ describe('a crash inside a handler', () => {
     expect(
       runWith(fanOut, afterFirstSend, (stated) => ({
         ...stated,
-        ...mapFaults(stated, (step) => ({ ...step, isInStartup: true })),
+        ...mapFaults(stated, (action) => ({ ...action, isInStartup: true })),
       })).lines,
     ).toEqual(untilDiskCall);
   });
