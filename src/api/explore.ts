@@ -18,7 +18,7 @@ import {
   type LoadOptions,
   parseSeed,
   prepareScenario,
-  readText,
+  readInput,
   rejectUnknownOptions,
   resolveProtocol,
   type ScenarioSource,
@@ -155,7 +155,7 @@ function regressionsOf(
     ),
   );
   return [...byFile].flatMap(([file, { sets }]) => {
-    const source = { ...readText(file), untrustedFolders: untrustedFoldersOfOwn(file) };
+    const source = { ...readInput(file), untrustedFolders: untrustedFoldersOfOwn(file) };
     const regression = loadRegression(source, { ...choices, set: sets });
     if (regression !== undefined && 'errors' in regression) throw new InputError(regression.errors);
     return regression ?? [];

@@ -14,7 +14,7 @@ import {
   combineInputs,
   InputError,
   type ProtocolSource,
-  readText,
+  readInput,
   rejectUnknownOptions,
   resolveProtocol,
   type ScenarioSource,
@@ -104,7 +104,7 @@ export function writeFailureFile(failure: Failure, folder: string, name: string)
 }
 
 function readFailureFile(path: string | URL): FailureFile {
-  const { file, text } = readText(path);
+  const { file, text } = readInput(path);
   const failure = readFailure(text, file);
   if (!('case' in failure)) throw new InputError([failure]);
   return { file, text, failure };

@@ -158,7 +158,7 @@ export function parseSeed(option: string, seed: string | number): string {
 }
 
 /** @throws InputError if the file cannot be read. */
-export function readText(file: string | URL): Pick<ScenarioInput, 'file' | 'text'> {
+export function readInput(file: string | URL): Pick<ScenarioInput, 'file' | 'text'> {
   const path = pathOf(file);
   try {
     return { file: path, text: readFile(path) };
@@ -199,7 +199,7 @@ function readScenario(scenario: string | URL | ScenarioData): ScenarioText {
 }
 
 function readScenarioFile(path: string | URL): Pick<ScenarioInput, 'file' | 'text'> {
-  const { file, text } = readText(path);
+  const { file, text } = readInput(path);
   return { file, text: scenarioTextOf(file, text) };
 }
 

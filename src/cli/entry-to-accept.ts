@@ -1,6 +1,6 @@
 import { groupBy } from '../base/lists.ts';
 import { roles } from '../contract/index.ts';
-import { type ScopedFinding, scopeOf } from '../judge/known.ts';
+import { knownScopeOf, type ScopedFinding } from '../judge/known.ts';
 import { InputError } from '../scenario/errors.ts';
 import type { KnownFinding } from '../scenario/known.ts';
 import { currentFindingsOf } from '../search/failures/current-findings.ts';
@@ -29,7 +29,7 @@ export function entriesToAccept(file: string, set: readonly string[] | undefined
     );
   return groupBy(current, ({ served }) => `${served}`).map((findings) => {
     const [{ key, faults }] = findings;
-    const { at, ...scope } = scopeOf(findings);
+    const { at, ...scope } = knownScopeOf(findings);
     return { line: { key, faults, ...(at && isValidInScenario(at, opened.failure) && { at }), ...scope }, findings };
   });
 }

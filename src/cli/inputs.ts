@@ -3,7 +3,7 @@ import { basename, dirname, join, relative, resolve, sep } from 'node:path';
 import { InputError, withInputErrors } from '../api/inputs.ts';
 import { unlessFileError } from '../base/files/file-error.ts';
 import { ancestorsOf, contains, withForwardSlashes } from '../base/files/folders.ts';
-import { kindOf, readFolder, readText } from '../base/files/read.ts';
+import { kindOfPath, readFolder, readText } from '../base/files/read.ts';
 import { linuxExamplesFolder, shippedFolder, shippedScenarios } from '../base/installation/shipped-scenarios.ts';
 import { judgeRun } from '../judge/index.ts';
 import { findingToShow, runCase } from '../run/index.ts';
@@ -50,7 +50,7 @@ export function findScenarioFiles(given: readonly string[]): ScenarioFiles {
   const errors: ScenarioError[] = [];
   const inFolders = new Set<string>();
   const find = (path: string) => {
-    const kind = kindOf(path);
+    const kind = kindOfPath(path);
     if (isScenarioName(path)) {
       const found = findByName(path);
       if (typeof found === 'string') files.push(found);
@@ -80,7 +80,7 @@ export function findScenarioFiles(given: readonly string[]): ScenarioFiles {
 }
 
 function isScenarioName(word: string): boolean {
-  return /^[\w-]+$/.test(word) && kindOf(word) === 'missing';
+  return /^[\w-]+$/.test(word) && kindOfPath(word) === 'missing';
 }
 
 /** Returns the file of the scenario with this name, or an error if there is none or several. @throws FileError */
@@ -123,11 +123,11 @@ function nearbyScenario(): string | undefined {
 
 /** Returns the scenario that a project has already: a file of any name, or the folder `scenarios`. */
 export function scenarioIn(folder: string): string | undefined {
-  if (kindOf(folder) !== 'folder') return undefined;
+  if (kindOfPath(folder) !== 'folder') return undefined;
   const own = join(folder, 'tutti.yaml');
   if (existsSync(own)) return own;
   const scenarios = join(folder, 'scenarios');
-  if (kindOf(scenarios) === 'folder' && filesIn(scenarios).some(namesSystem)) return scenarios;
+  if (kindOfPath(scenarios) === 'folder' && filesIn(scenarios).some(namesSystem)) return scenarios;
   const visible = readFolder(folder).filter(({ name }) => !name.startsWith('.'));
   return [...visible.map(({ name }) => join(folder, name)), join(folder, 'tutti/tutti.yaml')].find(namesSystem);
 }
@@ -138,10 +138,10 @@ function namesSystem(file: string): boolean {
 }
 
 export function ownScenarioPaths(): readonly string[] {
-  const hasFile = kindOf('tutti.yaml') === 'file';
+  const hasFile = kindOfPath('tutti.yaml') === 'file';
   // If tutti.yaml exists, `scenarios/` may be unrelated to tutti. Then use it only if it has scenarios or regressions.
   const hasFolder =
-    kindOf('scenarios') === 'folder' &&
+    kindOfPath('scenarios') === 'folder' &&
     (!hasFile || filesIn('scenarios').some((path) => namesSystem(path) || isRegression(path)));
   return [...(hasFile ? ['tutti.yaml'] : []), ...(hasFolder ? ['scenarios'] : [])];
 }
@@ -169,7 +169,7 @@ function suggestPath(path: string): string | undefined {
     return `tutti comes with one: ${shortPath(packagePath)}`;
   }
   const folder = dirname(path);
-  if (kindOf(folder) !== 'folder') return undefined;
+  if (kindOfPath(folder) !== 'folder') return undefined;
   const entries = readFolder(folder).filter((entry) => isScenario(entry.name) || entry.isDirectory());
   const names = entries.map(({ name }) => name);
   const stem = nearest(
@@ -305,7 +305,7 @@ export function parseScenarioAndSeed(
 ): { readonly file: string; readonly mutant: string | undefined; readonly seed: string | undefined } | undefined {
   const [, file, mutant, seed] = /^(.+\.(?:ya?ml|m?[jt]s)|[\w-]+)(?:\+([^:]*))?(?::(.*))?$/s.exec(given) ?? [];
   // The pattern `*.json` also matches a stranger's file with the name `peer.mjs:a.json`.
-  if (file === undefined || (file !== given && kindOf(given) !== 'missing')) return undefined;
+  if (file === undefined || (file !== given && kindOfPath(given) !== 'missing')) return undefined;
   const isScenarioRun = file.includes('.') || isScenarioName(file);
   return isScenarioRun ? { file, mutant, seed } : undefined;
 }

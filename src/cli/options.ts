@@ -230,7 +230,7 @@ export function parseCount(option: string, text: string, min: number, max: numbe
 }
 
 /** @throws InputError unless the value of `--seed` is a number from which a command can count up. */
-export function parseSeed(text: string): number {
+export function parseSeedNumber(text: string): number {
   return parseCount('--seed', text, 1, maxFirstSeed);
 }
 

@@ -4,7 +4,7 @@ import { availableParallelism } from 'node:os';
 import { join } from 'node:path';
 import { withForwardSlashes } from '../base/files/folders.ts';
 import { markerName } from '../base/files/output-names.ts';
-import { kindOf, readFolder } from '../base/files/read.ts';
+import { kindOfPath, readFolder } from '../base/files/read.ts';
 import { ExitCode, exitCodeOf, mostSevere } from '../judge/exit-codes.ts';
 import { incomplete, merge } from '../judge/index.ts';
 import { commandLine } from '../report/command.ts';
@@ -33,13 +33,13 @@ export async function replayFiles(
   const choices = { found: request.found, protocol: request.protocol, set: request.set };
   const workers =
     request.workers === undefined ? availableParallelism() : parseCount('--workers', request.workers, 0, maxWorkers);
-  if (given.length === 0 && kindOf(defaultFolder) !== 'folder') {
+  if (given.length === 0 && kindOfPath(defaultFolder) !== 'folder') {
     terminal.log(
       `there is no folder ${defaultFolder} here, so nothing was replayed; tutti explore writes failure files`,
     );
     if (!request.json) return ExitCode.ok;
   }
-  const paths = given.length === 0 && kindOf(defaultFolder) === 'folder' ? [defaultFolder] : given;
+  const paths = given.length === 0 && kindOfPath(defaultFolder) === 'folder' ? [defaultFolder] : given;
   const files = paths.flatMap(filesAt);
   const { deadline, withInterrupts, stop } = await watchInterruptsOfSearch(workers);
   const results = await recheckFiles(files, {
@@ -65,13 +65,13 @@ export async function replayFiles(
 }
 
 function filesAt(path: string): readonly FileToRecheck[] {
-  if (kindOf(path) !== 'folder') return [{ file: withForwardSlashes(path), isNamed: true }];
+  if (kindOfPath(path) !== 'folder') return [{ file: withForwardSlashes(path), isNamed: true }];
   return jsonFilesIn(path).map((file) => ({ file: withForwardSlashes(file), isNamed: false }));
 }
 
 /** The items of a folder that `filesAt` leaves out, except tutti's own marker. */
 function otherItemsAt(path: string): readonly RecheckedFile[] {
-  if (kindOf(path) !== 'folder') return [];
+  if (kindOfPath(path) !== 'folder') return [];
   const listed = new Set([...jsonFilesIn(path), join(path, markerName)]);
   return readFolder(path)
     .filter(({ name }) => !listed.has(join(path, name)))
@@ -79,7 +79,7 @@ function otherItemsAt(path: string): readonly RecheckedFile[] {
 }
 
 function whyLeftOut(folder: string, name: string): string {
-  const kind = kindOf(join(folder, name));
+  const kind = kindOfPath(join(folder, name));
   if (kind === 'folder') return 'a folder, which is replayed only if you name it';
   if (kind !== 'file') return 'no regular file';
   return name.startsWith('.') ? 'hidden' : 'not named *.json';

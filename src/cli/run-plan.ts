@@ -18,7 +18,7 @@ import {
 import { asScenarioError, type PreparedScenario } from '../search/load/prepare.ts';
 import { type Plan as ChaosPlan, randomStage } from '../search/plan/index.ts';
 import { randomSearchOf } from '../search/random-search.ts';
-import { maxSeeds, parseCount, parseSeed } from './options.ts';
+import { maxSeeds, parseCount, parseSeedNumber } from './options.ts';
 
 interface RunSelection {
   readonly seed?: string;
@@ -138,7 +138,7 @@ export function batchSeeds(
   count: string | undefined,
 ): readonly string[] {
   if (start === undefined && count === undefined) return [scenarioSeed];
-  const first = parseSeed(start ?? '1');
+  const first = parseSeedNumber(start ?? '1');
   const length = parseCount('--seeds', count ?? '1', 1, maxSeeds);
   return Array.from({ length }, (_, index) => String(first + index));
 }

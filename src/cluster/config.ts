@@ -29,7 +29,7 @@ import {
 } from '../scenario/values/fields.ts';
 import { size } from '../scenario/values/units.ts';
 import { didYouMean, quoteValue } from '../scenario/values/wording.ts';
-import { type ClusterTopology, topologyOf } from './client/login.ts';
+import { type ClusterTopology, fullTopologyOf } from './client/login.ts';
 
 export interface Address {
   readonly host: string;
@@ -241,7 +241,7 @@ function buildNodeLayout(
   topology: ClusterTopology,
 ): readonly NodeSpec[] {
   try {
-    return protocol.layout(topologyOf(topology));
+    return protocol.layout(fullTopologyOf(topology));
   } catch (error) {
     throw error instanceof InvalidTopologyError ? errorAt(['topology'], error.message) : error;
   }

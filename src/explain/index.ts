@@ -9,11 +9,11 @@ import {
   type RunReport,
   type RunResult,
 } from '../run/result.ts';
-import { covers, type Trace } from '../run/trace.ts';
+import { includesEvent, type Trace } from '../run/trace.ts';
 import { evidenceOf } from './evidence/evidence.ts';
 import { HopGraph } from './graph/hop-graph.ts';
 import { missingIn, missingWithoutFinding, noEvidence } from './missing.ts';
-import { overviewOf } from './overview.ts';
+import { overviewRowsOf } from './overview.ts';
 import { subjectOf } from './subject.ts';
 
 /** What the trace of a run with `runEvents` events must have for this finding. */
@@ -26,7 +26,7 @@ export function focusOn(finding: Finding, runEvents: number): Focus {
 /** The evidence depends only on the trace and the finding, so each command shows the same block for one failure. */
 export function explainFinding(trace: Trace, result: ReportedFacts, finding: Finding): FailureReport {
   const report = failureReportOf(result, finding);
-  if (!covers(trace, finding.event) || trace.entries.length === 0) {
+  if (!includesEvent(trace, finding.event) || trace.entries.length === 0) {
     const { atUs, event, description: text } = finding;
     const evidence = { ...noEvidence, missing: missingWithoutFinding(trace) };
     return { ...report, evidence, timeline: [{ atUs, event, actor: '', text, mark: 'violation' }] };
@@ -37,6 +37,6 @@ export function explainFinding(trace: Trace, result: ReportedFacts, finding: Fin
 
 /** Like `explainFinding`. Without a finding, the timeline shows the faults and the messages sent around them. */
 export function explainRun(trace: Trace, result: RunResult, finding: Finding | undefined): RunResult & RunReport {
-  if (finding === undefined) return { ...result, finding, timeline: overviewOf(HopGraph.of(trace)) };
+  if (finding === undefined) return { ...result, finding, timeline: overviewRowsOf(HopGraph.of(trace)) };
   return { ...result, ...explainFinding(trace, result, finding) };
 }

@@ -15,7 +15,7 @@ import { promptUs } from './trace/transfer-text.ts';
 const maxFaults = 10;
 const maxMessages = 4;
 
-export function overviewOf(graph: HopGraph): readonly TimelineRow[] {
+export function overviewRowsOf(graph: HopGraph): readonly TimelineRow[] {
   const faults = graph.entries
     .slice(0, graph.finalReadsIndex)
     .flatMap((entry, index) => (beginsFault(graph, entry, index) && !isPacketEntry(entry) ? index : []));

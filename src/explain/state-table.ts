@@ -9,7 +9,7 @@ import {
   handlerOf,
   isInterruption,
   isLate,
-  originOf,
+  originIndexOf,
   sendOf,
   type Transition,
   type TransitionHistory,
@@ -138,7 +138,7 @@ function describeHandler(graph: HopGraph, index: number, followed: readonly stri
     const previous = lastOf(graph.indicesOf(entry.node, 0, index));
     return [...describeHandler(graph, previous, followed), describeEvent(entry, graph.nameOf)];
   }
-  const originIndex = originOf(graph, index);
+  const originIndex = originIndexOf(graph, index);
   const origin = graph.at(originIndex);
   const triggerIndex = handlerOf(graph, index);
   const trigger = sentenceAt(graph, triggerIndex);
@@ -146,7 +146,7 @@ function describeHandler(graph: HopGraph, index: number, followed: readonly stri
   // Under load, one series of disk calls serves many packets, and the first of them explains nothing.
   const isShared = graph
     .indicesOf(entry.node, originIndex, index)
-    .some((each) => graph.at(each).what === 'state' && originOf(graph, each) !== originIndex);
+    .some((each) => graph.at(each).what === 'state' && originIndexOf(graph, each) !== originIndex);
   if (origin.what !== 'receive' || isShared) return [trigger, ...sends];
   const delay = isLate(graph, index) ? `, sent at ${formatTime(graph.timeOf(sendOf(graph, index) ?? index))}` : '';
   const receipt = sentenceAt(graph, originIndex, followed) + delay;

@@ -17,7 +17,7 @@ export function knownWaiver(
   isUsable: (line: KnownFinding) => boolean = () => true,
 ): Waiver | null {
   const lines = known.filter((each) => accepts(each, finding) && isUsable(each));
-  const line = lines.find((one) => !lines.some((other) => isWithin(other, one) && !isWithin(one, other)));
+  const line = lines.find((one) => !lines.some((other) => isWithinScope(other, one) && !isWithinScope(one, other)));
   if (line === undefined) return null;
   const { at, served } = line;
   const scope = { ...(at && { at }), ...(served && { served }) };
@@ -25,13 +25,13 @@ export function knownWaiver(
 }
 
 /** Whether each finding in the scope `inner` is in `outer` too. */
-export function isWithin(inner: KnownScope, { at, served }: KnownScope): boolean {
+export function isWithinScope(inner: KnownScope, { at, served }: KnownScope): boolean {
   if (served !== undefined && served !== inner.served) return false;
   return at === undefined || inner.at?.every((group) => at.includes(group)) === true;
 }
 
 /** The scope that `tutti accept` writes for these findings. A part is missing if no value would include them all. */
-export function scopeOf(findings: readonly ScopeFacts[]): KnownScope {
+export function knownScopeOf(findings: readonly ScopeFacts[]): KnownScope {
   const hasHits = findings.every(({ hits = [] }) => hits.length > 0);
   const at = [...new Set(findings.flatMap(({ hits = [] }) => hits.flat()))].sort();
   const [served, ...others] = new Set(findings.map((finding) => finding.served));

@@ -49,7 +49,7 @@ function commandsOnPath(name: string): readonly string[] {
  */
 export function binariesOf(program: ProgramPlan, scenarioFolder: string): ReadonlyMap<string, string> {
   const cwd = cwdOnRealMachine(program, scenarioFolder);
-  const names = new Set(commandsOf(program).map(([name = '']) => name));
+  const names = new Set(hostCommandsOf(program).map(([name = '']) => name));
   const binaries = new Map<string, string>();
   // The loop also visits the names that it adds.
   for (const name of names) {
@@ -108,13 +108,13 @@ function headOf(path: string): string {
   }
 }
 
-/** The real folder in which the paths of `commandsOf` start. */
+/** The real folder in which the paths of `hostCommandsOf` start. */
 export function cwdOnRealMachine({ image, cwd = '.' }: ProgramPlan, scenarioFolder: string): string {
   return resolve(scenarioFolder, image === undefined ? cwd : '.');
 }
 
 /** The commands that name files of the real machine. */
-export function commandsOf({ image, exec, setup, ready, commands }: ProgramPlan): readonly (readonly string[])[] {
+export function hostCommandsOf({ image, exec, setup, ready, commands }: ProgramPlan): readonly (readonly string[])[] {
   if (image !== undefined) return [];
   const check = ready?.kind === 'command' ? ready.command : undefined;
   const all = [exec, setup, check, ...commands.map(({ words }) => words)];

@@ -1,9 +1,9 @@
 export {
   basePythonOf,
   binariesOf,
-  commandsOf,
   cwdOnRealMachine,
   findBinary,
+  hostCommandsOf,
   installationRemedy,
   isScript,
   shimWarningsOf,
@@ -16,5 +16,5 @@ export { browserFilesOf } from './linux/files/browser.ts';
 export { debianPackageOf, debianReleaseOf } from './linux/files/debian-packages.ts';
 export { visibleNamesIn } from './machine/files/overlay.ts';
 export { ProgramError } from './program-error.ts';
-export { isInProjectOf, locate, mountsOf } from './project.ts';
+export { isInProjectOf, locateProgram, mountsOf } from './project.ts';
 export { programSystem } from './system.ts';

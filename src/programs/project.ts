@@ -10,7 +10,7 @@ import { ancestorsOf, contains, nearestWith } from '../base/files/folders.ts';
 import { manifestIn } from '../base/files/manifest.ts';
 import { versionsOf } from '../scenario/programs.ts';
 import type { ProgramPlan } from '../scenario/types.ts';
-import { basePythonOf, binariesOf, commandsOf, cwdOnRealMachine, withInterpreters } from './binaries.ts';
+import { basePythonOf, binariesOf, cwdOnRealMachine, hostCommandsOf, withInterpreters } from './binaries.ts';
 import { movedCommandsOf, searchFoldersOf } from './fixed-paths.ts';
 import type { ProcessSpec } from './machine/guest.ts';
 
@@ -31,7 +31,7 @@ export interface ProgramPaths
 }
 
 /** The versions of a program share a disk. So they have one `cwd`, and each sees the project and binaries of both. */
-export function locate(program: ProgramPlan, scenarioFolder: string, version = program): ProgramPaths {
+export function locateProgram(program: ProgramPlan, scenarioFolder: string, version = program): ProgramPaths {
   const folder = realpathSync(scenarioFolder);
   return version.run === undefined ? locateCommands(program, version, folder) : locateModule(program, version, folder);
 }
@@ -70,7 +70,7 @@ function locateModule(program: ProgramPlan, version: ProgramPlan, scenarioFolder
 function locateCommands(program: ProgramPlan, version: ProgramPlan, scenarioFolder: string): ProgramPaths {
   const cwd = realpathSync(cwdOnRealMachine(program, scenarioFolder));
   const pathsAboveCwd = versionsOf(program)
-    .flatMap(commandsOf)
+    .flatMap(hostCommandsOf)
     .flat()
     .filter((word) => word.startsWith('../'))
     .map((word) => resolve(cwd, word));

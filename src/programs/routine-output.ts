@@ -9,7 +9,7 @@ const readyLine = /\bready to accept connections/i;
 /** Chromium reports each request that fails during a fault. */
 const failedRequestLine = /^console error: .*\bnet::ERR_/;
 
-export function isRoutine(line: string): boolean {
+export function isRoutineOutput(line: string): boolean {
   return progressLine.test(line) || failedRequestLine.test(line);
 }
 
@@ -23,5 +23,5 @@ export function withoutRoutine(lines: readonly string[], startupLines: readonly 
   const known = new Set(startupLines.map(templateOf));
   return lines
     .slice(lines.findLastIndex((line) => readyLine.test(line)) + 1)
-    .filter((line) => !isRoutine(line) && !known.has(templateOf(line)));
+    .filter((line) => !isRoutineOutput(line) && !known.has(templateOf(line)));
 }

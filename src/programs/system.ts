@@ -45,7 +45,7 @@ import { ProgramSources } from './node/modules/program-sources.ts';
 import { NodeGuest } from './node/node-guest.ts';
 import { type Placed, place } from './placement.ts';
 import { ProgramError } from './program-error.ts';
-import { locate, mountsOf, type ProgramPaths } from './project.ts';
+import { locateProgram, mountsOf, type ProgramPaths } from './project.ts';
 import { programReadBack } from './read-back.ts';
 import { failureOfCommand, type MachineSetup } from './setup/run-setup.ts';
 import { cachedSetupResult, type SetupResult } from './setup/setup-cache.ts';
@@ -280,7 +280,7 @@ function programsOf(plans: readonly ProgramPlan[], scenarioFolder: string): read
 
 function nextProgramOf(plan: ProgramPlan, scenarioFolder: string): Program | undefined {
   const next = nextVersionOf(plan);
-  return next && blamingUpgrade(() => programOf(next, scenarioFolder, locate(plan, scenarioFolder, next)));
+  return next && blamingUpgrade(() => programOf(next, scenarioFolder, locateProgram(plan, scenarioFolder, next)));
 }
 
 /** The first version has passed the same step, so an error comes from the key `upgrade`. */
@@ -294,7 +294,7 @@ function blamingUpgrade<Value>(prepare: () => Value): Value {
   }
 }
 
-function programOf(plan: ProgramPlan, scenarioFolder: string, paths = locate(plan, scenarioFolder)): Program {
+function programOf(plan: ProgramPlan, scenarioFolder: string, paths = locateProgram(plan, scenarioFolder)): Program {
   const unpacked = imageOfProgram(plan, scenarioFolder);
   const packages = unpacked === undefined ? plan.exec && packageFilesOf(paths.binaries) : undefined;
   const tmpfs = [...plan.tmpfs, ...(unpacked ? [sharedMemoryDirectory] : [])].map(

@@ -6,7 +6,7 @@ import { isSameKey } from '../contract/finding-key.ts';
 import { covers, describeFaults } from '../judge/entry.ts';
 import { failsSearch, type LongerRuns, type Trial } from '../judge/gate.ts';
 import { type Finding, nameOfEntry } from '../judge/index.ts';
-import { scopeOf } from '../judge/known.ts';
+import { knownScopeOf } from '../judge/known.ts';
 import type { RunIdentity } from '../run/index.ts';
 import type { KnownScope, Served } from '../scenario/known.ts';
 import type { Extent } from '../search/entries.ts';
@@ -147,7 +147,7 @@ function namesakeLines(entry: JudgedEntry): string[] {
   const namesakes = entry.suite.known.filter(({ key }) => isSameKey(key, entry.key));
   const narrower = namesakes.filter((line) => covers(line, entry));
   if (narrower.length === 0) return namesakes.length > 0 ? ['`known` accepts it only after other faults'] : [];
-  const found = `${entry.name}${scopeText(scopeOf([entry]))}`;
+  const found = `${entry.name}${scopeText(knownScopeOf([entry]))}`;
   return [`this is ${found}, but \`known\` accepts it only${narrower.map(scopeText).join(', or')}`];
 }
 

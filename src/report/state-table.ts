@@ -23,7 +23,7 @@ export function paintRivals({ messages }: StateTable, signed: string, colors: Co
   return signed.replace(/[*+](\w+(?:[.-]\w+)*)/g, (word, id) => paints[messages.indexOf(id)]?.(word) ?? word);
 }
 
-export function headingOf(table: StateTable): string {
+export function stateTableHeadingOf(table: StateTable): string {
   const { messages } = table;
   const conflict = messages.length === 2 ? `${messages.join(' and ')} compete` : `${messages[0]} is lost`;
   return withSigns(table, `The states while ${messages.length === 0 ? 'two leaders compete' : conflict}`);
@@ -57,7 +57,7 @@ export function stateTableLines(table: StateTable | undefined, colors: Colors): 
     });
     return [...captionLines(table, row, isLast, colors), ...values];
   });
-  const heading = wrap(escaped(`${headingOf(table)}. ${legend}.`), maxColumns - indent.length);
+  const heading = wrap(escaped(`${stateTableHeadingOf(table)}. ${legend}.`), maxColumns - indent.length);
   return [
     ...heading.map((line) => indent + paintRivals(table, line, colors)),
     ...gridLines(['', ...nodes], widths, (text) => colors.strong(text)),

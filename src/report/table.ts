@@ -11,8 +11,8 @@ import {
   type JudgedReport,
   type JudgedScenario,
   type JudgedTest,
-  stateOf,
   type TestState,
+  testStateOf,
   testStates,
 } from '../search/verdicts.ts';
 import { type NumberedEntries, numberedEntriesOf, pathOf } from './entries.ts';
@@ -56,7 +56,7 @@ function statesOfSeeds(entries: readonly JudgedEntry[]): readonly TestState[] {
     .flatMap((entry) => entry.seeds.map((seed) => ({ seed, entry })));
   return groupBy(found, ({ seed }) => seed).map((ofSeed) => {
     const own = ofSeed.map(({ entry }) => entry);
-    return stateOf(judgeEntries(own), own);
+    return testStateOf(judgeEntries(own), own);
   });
 }
 

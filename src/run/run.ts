@@ -16,7 +16,7 @@ import { describeSeed } from '../simulator/random/index.ts';
 import { faultBandsOf } from './counters/fault-bands.ts';
 import { detailsOf, lacksSecondReceiver, type RunDetails } from './details.ts';
 import { type Execution, execute, isCutOff, isEarlyEnd } from './execution.ts';
-import { boundsOf } from './facts/bounds.ts';
+import { boundsOfRun } from './facts/bounds.ts';
 import { failedGroupsOf, mostFailedOf } from './facts/failed-groups.ts';
 import { allowedExitsOf, findingsOf } from './facts/findings.ts';
 import { finalReadsOf } from './facts/read-coverage.ts';
@@ -126,7 +126,7 @@ function resultOf(options: RunOptions, execution: Execution): RunResult {
     outcomes,
     acknowledgedChanges: phases.tests.changes.acknowledged,
     faults,
-    bounds: boundsOf(execution),
+    bounds: boundsOfRun(execution),
     handledBytes: statistics.handledBytes,
     failedGroups: failedGroupsOf(simulator),
     mostFailed: mostFailedOf(simulator),

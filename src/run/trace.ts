@@ -67,7 +67,7 @@ export function changedSettingsOf({ system: { code, scenario }, case: given }: R
   return [...settings, ofRooms].filter(({ value, ofSystem }) => value !== ofSystem);
 }
 
-export function covers({ firstEvent, lastEvent }: Trace, event: number): boolean {
+export function includesEvent({ firstEvent, lastEvent }: Trace, event: number): boolean {
   return firstEvent <= event && event <= lastEvent;
 }
 

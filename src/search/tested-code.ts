@@ -5,7 +5,7 @@
 
 import { realpathSync } from 'node:fs';
 import { posix, resolve } from 'node:path';
-import { idsOf } from './load/builds.ts';
+import { buildIdsOf } from './load/builds.ts';
 import { fileHashes, folderListings, namesOfListing } from './load/fingerprint.ts';
 import type { PreparedScenario } from './load/prepare.ts';
 
@@ -34,7 +34,7 @@ export function testedCodeOf(prepared: PreparedScenario, filesRead: ReadonlySet<
       .map(({ parent }) => resolve(base, parent)),
   );
   const folders = folderListings([...filesRead, ...parents], folder);
-  return { fingerprint, binaries: idsOf(prepared.binaries()), files, folders };
+  return { fingerprint, binaries: buildIdsOf(prepared.binaries()), files, folders };
 }
 
 /** Describes the differences, such as `settings.mjs differs`. Empty if both shards may have run the same code. */

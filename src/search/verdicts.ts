@@ -22,7 +22,7 @@ import {
   spoiledByFinding,
   withQuestions,
 } from '../judge/index.ts';
-import { isWithin } from '../judge/known.ts';
+import { isWithinScope } from '../judge/known.ts';
 import { labelOfRun, nameOfRun } from '../run/index.ts';
 import type { KnownFinding } from '../scenario/index.ts';
 import { type Entry, type Extent, extentOf, includes, placeOf, textOfId } from './entries.ts';
@@ -216,7 +216,7 @@ function testsOf({ entries: planned, outcomes, selection }: PlanResults, all: re
     const questions =
       hasFindings && entries.length === 0 ? [...outcome.questions, spoiledByFinding] : outcome.questions;
     const judgement = withQuestions(judgeEntries(entries), questions);
-    const state: TestState = hasRun ? stateOf(judgement, entries) : 'not run';
+    const state: TestState = hasRun ? testStateOf(judgement, entries) : 'not run';
     return { ...outcome, ...test, ...judgement, hasRun, state, entries };
   });
   const harmless = tests.filter(({ state, hasHarmlessPowerLoss }) => state === 'passed' && hasHarmlessPowerLoss);
@@ -225,7 +225,7 @@ function testsOf({ entries: planned, outcomes, selection }: PlanResults, all: re
 }
 
 /** The state of a test or a run with these entries. */
-export function stateOf({ verdict }: Pick<Judgement, 'verdict'>, entries: readonly JudgedEntry[]): TestState {
+export function testStateOf({ verdict }: Pick<Judgement, 'verdict'>, entries: readonly JudgedEntry[]): TestState {
   if (verdict !== 'passed') return verdict;
   return waivedStates.find((state) => entries.some(({ status }) => status === state)) ?? 'passed';
 }
@@ -243,7 +243,7 @@ function knownLinesOf(scenario: ScenarioReport, report: Report): readonly KnownL
   const hasAllResults = !isIncomplete(report) && unfinished.every(({ isAtDeadline }) => isAtDeadline);
   const isComplete = hasWholePlan && hasEnoughRuns && hasAllResults && report.shard === null && nextSeed !== null;
   return suite.known.map((line) => {
-    const counts = findingCounts.filter((count) => covers(line, count) && isWithin(count.scope ?? {}, line));
+    const counts = findingCounts.filter((count) => covers(line, count) && isWithinScope(count.scope ?? {}, line));
     // A server that serves nobody may hide the one stuck client that the line accepts.
     const mayBeHidden = findingCounts.some((count) => count.waiver === null && covers(line, count));
     return { ...line, ...extentOf(counts), isStale: isComplete && counts.length === 0 && !mayBeHidden };

@@ -4,7 +4,7 @@
  * event limit.
  */
 import type { EventLog } from './engine/event-log.ts';
-import { type EventQueue, kindOf, nodeOf, QueuedEvent } from './engine/event-queue.ts';
+import { type EventQueue, nodeOf, QueuedEvent, unpackKind } from './engine/event-queue.ts';
 import type { InFlightPackets } from './network/transport.ts';
 import { nodeWithId, type SimNode, type SimNodes } from './nodes/node.ts';
 import type { Timers } from './nodes/timers.ts';
@@ -73,7 +73,7 @@ export class FloodDetector {
 
   #describe(kindAndNode: number, slot: number): string | undefined {
     const { inFlight, nodes, timers } = this.#parts;
-    const kind = kindOf(kindAndNode);
+    const kind = unpackKind(kindAndNode);
     if (kind === QueuedEvent.callback) return undefined;
     const { name } = nodeWithId(nodes, nodeOf(kindAndNode));
     if (kind === QueuedEvent.disk) return `a disk operation of ${name}`;

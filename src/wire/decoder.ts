@@ -45,7 +45,7 @@ export const maxBytes = 4_096;
 
 export function describePlain(bytes: string): Decoded {
   const size = bytes.length === 1 ? '1 byte' : `${bytes.length} bytes`;
-  return isText(bytes) ? { text: startOf(bytes), isPlain: true } : { text: size };
+  return isText(bytes) ? { text: leadingTextOf(bytes), isPlain: true } : { text: size };
 }
 
 export const plain: Decoder = { lengthOf: ({ length }) => length, describe: describePlain };
@@ -57,19 +57,19 @@ export function isText(bytes: string): boolean {
 }
 
 export function textOrSize(bytes: string): string {
-  return isText(bytes) ? startOf(bytes) : `<${bytes.length} bytes>`;
+  return isText(bytes) ? leadingTextOf(bytes) : `<${bytes.length} bytes>`;
 }
 
 /** The rest of a UTF-8 character at the start of the bytes, or the beginning of one at their end. */
 const halfCharacter = /^[\x80-\xbf]{1,3}|(?:[\xc2-\xf4]|[\xe0-\xf4][\x80-\xbf]|[\xf0-\xf4][\x80-\xbf]{2})$/g;
 
-export function startOf(bytes: string): string {
+export function leadingTextOf(bytes: string): string {
   return bytes.slice(0, maxBytes).replace(halfCharacter, latin1Of(Buffer.from('…')));
 }
 
 /** Turns a decoder's text into one printable line. */
 export function toLine(text: string, maxLength: number): string {
-  const line = printable(Buffer.from(startOf(text), 'latin1').toString());
+  const line = printable(Buffer.from(leadingTextOf(text), 'latin1').toString());
   return shorten(line.replace(/ +/g, ' ').trim(), maxLength);
 }
 

@@ -5,8 +5,8 @@ import {
   type Decoder,
   integerAt,
   latin1Of,
+  leadingTextOf,
   plain,
-  startOf,
   textOrSize,
   type WireProtocol,
 } from './decoder.ts';
@@ -78,7 +78,7 @@ function webSocket(isSocketIo: boolean): Decoder {
       if (first.isCompressed) return { text: `WebSocket compressed ${kind}` };
       if (payload === '') return { text: `WebSocket empty ${kind}` };
       if (kind === 'binary') return { inner: payload };
-      return isSocketIo ? describeSocketIo(startOf(payload)) : { text: startOf(payload) };
+      return isSocketIo ? describeSocketIo(leadingTextOf(payload)) : { text: leadingTextOf(payload) };
     },
   };
 }

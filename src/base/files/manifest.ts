@@ -2,7 +2,7 @@
 import { join } from 'node:path';
 import { z } from 'zod';
 import { parseJson } from '../json-text.ts';
-import { kindOf, readText } from './read.ts';
+import { kindOfPath, readText } from './read.ts';
 
 /** Treats a malformed value as missing. The tool that owns the file reports it better than tutti could. */
 export const lenient = <Schema extends z.ZodType>(schema: Schema) => schema.optional().catch(undefined);
@@ -29,7 +29,7 @@ export function manifestIn(folder: string): z.infer<typeof manifestSchema> | und
 
 /** Undefined if the file is missing, is not JSON, or does not fit the schema. @throws FileError */
 export function jsonIn<Value>(path: string, schema: z.ZodType<Value>): Value | undefined {
-  if (kindOf(path) !== 'file') return undefined;
+  if (kindOfPath(path) !== 'file') return undefined;
   try {
     // `trim` also removes a byte order mark, which npm allows.
     return schema.safeParse(parseJson(readText(path).trim())).data;

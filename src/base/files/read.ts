@@ -33,7 +33,7 @@ const logFile: SizeLimit = {
 /** @throws FileError */
 export function readText(path: string): string {
   // A pipe has no size, so it is measured while it is read.
-  if (kindOf(path) === 'special')
+  if (kindOfPath(path) === 'special')
     return Buffer.concat(Array.from(chunksOf(path, anyFile), (chunk) => Buffer.from(chunk))).toString();
   requireSize(path, anyFile);
   return withFileErrors(path, 'read', () => readFileSync(path, 'utf8'));
@@ -93,7 +93,7 @@ export function readFolder(path: string): readonly Dirent[] {
 }
 
 /** Follows symlinks. A pipe or a device is `special`, and a dangling link is `missing`. @throws FileError */
-export function kindOf(path: string): 'file' | 'folder' | 'special' | 'missing' {
+export function kindOfPath(path: string): 'file' | 'folder' | 'special' | 'missing' {
   const stats = withFileErrors(path, 'read', () => statSync(path, { throwIfNoEntry: false }));
   if (stats === undefined) return 'missing';
   if (stats.isDirectory()) return 'folder';

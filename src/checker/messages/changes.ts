@@ -18,7 +18,7 @@ export function isDeletion(version: Version): boolean {
 }
 
 /** Returns the version number: 0 for the original message, 1 for its first edit or deletion, and so on. */
-export function placeOf(version: Version): number {
+export function versionNumberOf(version: Version): number {
   return isChange(version) ? version.place : 0;
 }
 

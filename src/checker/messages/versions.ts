@@ -21,8 +21,8 @@ import {
   mayBeLast,
   mayStayPending,
   nameOfVersion,
-  placeOf,
   type Version,
+  versionNumberOf,
 } from './changes.ts';
 import type { EventOf, HistoryPosition } from './events.ts';
 import {
@@ -90,7 +90,8 @@ export class VersionCheck {
       const version = this.#versionIn(list, message, shown, placeholderIds.has(message.id));
       if (version === shown) return [];
       this.#checkWait(view, room.receiverOf(node), event);
-      const isAboveFloor = shown !== undefined && (floor === undefined || placeOf(shown) > placeOf(floor));
+      const isAboveFloor =
+        shown !== undefined && (floor === undefined || versionNumberOf(shown) > versionNumberOf(floor));
       if (isAboveFloor && isChange(shown) && isSettled(shown, this.#facts)) view.floor = shown;
       view.shown = version;
       view.sinceUs = atUs;
@@ -179,7 +180,7 @@ export class VersionCheck {
     }
     // If the client shows a newer version than expected, the guarantees may have allowed the system to lose that
     // version.
-    const mayBeLost = placeOf(version) > placeOf(expected) && !isUnacknowledged({ message: version });
+    const mayBeLost = versionNumberOf(version) > versionNumberOf(expected) && !isUnacknowledged({ message: version });
     const exemption =
       this.#exemptionOf(this.#asProvenBy(reference, stage), receiver, stage) ??
       (mayBeLost ? this.#exemptionOf(version, receiver, stage) : undefined) ??
@@ -223,7 +224,7 @@ export class VersionCheck {
     const message = messageOf(shown);
     if (shown.outcome === 'rejected') return undefined;
     if (message.hasDuplicates) return { reason: 'at-least-once' };
-    const isAhead = placeOf(shown) > placeOf(expected);
+    const isAhead = versionNumberOf(shown) > versionNumberOf(expected);
     if (guarantees.persisted || !(isAhead || isDeletion(expected))) return undefined;
     const untilSeq = isAhead ? never : expected.acknowledgedSeq;
     const crash = faults
@@ -241,7 +242,9 @@ export class VersionCheck {
     if (read !== undefined && mayBeLast(read.version, this.#facts)) return read;
     const possible = sightings.filter(({ version }) => mayBeLast(version, this.#facts));
     const others = possible.filter(({ node }) => node !== message.sender);
-    const [newest] = (others.length > 0 ? others : possible).sort((a, b) => placeOf(b.version) - placeOf(a.version));
+    const [newest] = (others.length > 0 ? others : possible).sort(
+      (a, b) => versionNumberOf(b.version) - versionNumberOf(a.version),
+    );
     return newest ?? { version: lastSettledOf(message, this.#facts) };
   }
 
@@ -303,7 +306,7 @@ export class VersionCheck {
     // event.
     if (this.#facts.happensBefore !== undefined) return;
     if (version === floor || !isChange(floor) || !isSettled(floor, this.#facts)) return;
-    const isBehind = isDeletion(floor) || placeOf(version) < placeOf(floor);
+    const isBehind = isDeletion(floor) || versionNumberOf(version) < versionNumberOf(floor);
     const mayComeLate = hasNoPlace(version, this.#facts) && !(isDeletion(floor) && isChange(version));
     if (!isBehind || mayComeLate) return;
     // If only total order is claimed, the receivers may agree on an order that puts the older version last.
@@ -332,7 +335,7 @@ export class VersionCheck {
     const { faults, listsAllFaults } = this.#facts;
     if (shown === undefined || receiver?.state !== 'member' || !listsAllFaults) return;
     const message = messageOf(shown);
-    const next = message.changes.slice(placeOf(shown)).find((change) => isSettled(change, this.#facts));
+    const next = message.changes.slice(versionNumberOf(shown)).find((change) => isSettled(change, this.#facts));
     if (next === undefined || mayBeLast(shown, this.#facts) || this.#wasAwayFor(message, receiver)) return;
     const dueUs = Math.max(sinceUs, next.outcomeUs ?? 0, receiver.requestedUs);
     if (!faults.isOverdue({ message: next, receivers: [receiver] }, dueUs, atUs)) return;
@@ -354,7 +357,7 @@ export class VersionCheck {
   #divergence({ node, version }: Sighting, expected: Version, observer: NodeId | undefined, seq?: number): Anomaly {
     const { nameOfNode } = this.#facts;
     const message = messageOf(version);
-    const isAhead = placeOf(version) > placeOf(expected);
+    const isAhead = versionNumberOf(version) > versionNumberOf(expected);
     const isUnmade =
       isChange(version) && (version.outcome === 'rejected' || (isAhead && version.outcome !== 'acknowledged'));
     const missed = isDeletion(expected) ? 'deletion-missed' : 'edit-missed';

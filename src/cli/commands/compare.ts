@@ -8,7 +8,7 @@ import { ExitCode } from '../../judge/exit-codes.ts';
 import { comparisonJson, comparisonText } from '../../report/comparison.ts';
 import { ComparisonProgress } from '../../report/index.ts';
 import { formatError, InputError } from '../../scenario/errors.ts';
-import { type ComparisonRow, compare, isInDoubt } from '../../search/compare/index.ts';
+import { type ComparisonRow, compare, isCellInDoubt } from '../../search/compare/index.ts';
 import { type ComparedProtocol, systemFile } from '../../search/compare/scenarios.ts';
 import { defaultOptions } from '../../search/explore.ts';
 import type { Failure } from '../../search/failures/failure.ts';
@@ -27,7 +27,7 @@ import {
   maxWorkers,
   type OptionValues,
   parseCount,
-  parseSeed,
+  parseSeedNumber,
   setOption,
   workersOption,
 } from '../options.ts';
@@ -108,7 +108,7 @@ async function compareProtocols(
 ): Promise<ExitCode> {
   const { set = [] } = request;
   const candidates = candidatesOf(given.length > 0 ? given : [...registry.keys()]);
-  const firstSeed = parseSeed(request.seed ?? '1');
+  const firstSeed = parseSeedNumber(request.seed ?? '1');
   const seeds = parseCount('--seeds', request.seeds ?? String(defaultSeeds), 1, maxSeeds);
   const { out, workers } = commonOptionsOf(request);
   const output = new OutputFolder(out, (problem) => terminal.log(formatError(problem)));
@@ -167,5 +167,5 @@ function candidatesOf(given: readonly string[]): readonly ComparedProtocol[] {
 function exitCodeOfTable(rows: readonly ComparisonRow[], output: OutputFolder): ExitCode {
   if (output.problems.length > 0) return ExitCode.usage;
   const cells = rows.flatMap(({ models }) => models.flatMap((result) => [...result.cells.values()]));
-  return cells.some(isInDoubt) ? ExitCode.inconclusive : ExitCode.ok;
+  return cells.some(isCellInDoubt) ? ExitCode.inconclusive : ExitCode.ok;
 }

@@ -28,7 +28,7 @@ import {
   optionGroup,
   parseCount,
   parseMs,
-  parseSeed,
+  parseSeedNumber,
   runAndExploreOptions,
   scenariosArgument,
   workersOption,
@@ -237,7 +237,7 @@ function readExploreOptions(request: ExploreRequest, environment: Environment): 
     shardOption,
     shard: shardOption?.shard,
     forMs,
-    firstSeed: request.seed === undefined ? undefined : parseSeed(request.seed),
+    firstSeed: request.seed === undefined ? undefined : parseSeedNumber(request.seed),
     seeds: request.seeds === undefined ? unstatedSeeds : parseCount('--seeds', request.seeds, 1, maxSeeds),
     tests: request.test,
     workers:

@@ -11,7 +11,7 @@ import { replayFact, type ShownFinding } from '../../report/run-summary.ts';
 import { fact } from '../../report/summary.ts';
 import { summaryText } from '../../report/text.ts';
 import { InputError } from '../../scenario/errors.ts';
-import { asFound, sourceOf } from '../../search/failures/failure.ts';
+import { asFound, runSourceOf } from '../../search/failures/failure.ts';
 import { prepareFailure, scenarioFileOf, withErrorsInFile } from '../../search/failures/file.ts';
 import { availableFileName } from '../../search/failures/file-names.ts';
 import { isInstalled } from '../../search/failures/file-paths.ts';
@@ -147,7 +147,7 @@ function openForKeeping(given: string, request: KeepRequest): PreparedFailure {
 
 /** Another value could hide the finding, although the project is unchanged. */
 function requireRecordedValues({ failure, prepared }: PreparedFailure): void {
-  const other = sourceOf(prepared, toolVersion).set?.find(
+  const other = runSourceOf(prepared, toolVersion).set?.find(
     (setting) => !failure.set?.some((recorded) => isSameSetting(recorded, setting)),
   );
   if (other === undefined) return;

@@ -1,6 +1,6 @@
 import { InputError } from '../../api/inputs.ts';
 import { markOutputFile } from '../../base/files/output-marker.ts';
-import { kindOf } from '../../base/files/read.ts';
+import { kindOfPath } from '../../base/files/read.ts';
 import type { EventFilter } from '../../explain/trace/event-list.ts';
 import { type ExitCode, exitCodeOf } from '../../judge/exit-codes.ts';
 import { judgementOf } from '../../judge/index.ts';
@@ -35,7 +35,7 @@ import {
   jsonOption,
   type OptionValues,
   optionGroup,
-  parseSeed,
+  parseSeedNumber,
   protocolOption,
   setOption,
   showSecretsOption,
@@ -131,9 +131,9 @@ export async function replayFailures(
   { seed, ...options }: ReplayRequest,
   terminal: Terminal,
 ): Promise<ExitCode> {
-  if (seed !== undefined) return replayFailure(`${scenarioForSeed(given)}:${parseSeed(seed)}`, options, terminal);
+  if (seed !== undefined) return replayFailure(`${scenarioForSeed(given)}:${parseSeedNumber(seed)}`, options, terminal);
   const [first, second] = given;
-  if (first !== undefined && second === undefined && kindOf(first) !== 'folder')
+  if (first !== undefined && second === undefined && kindOfPath(first) !== 'folder')
     return replayFailure(first, options, terminal);
   const scenario = given.find((path) => parseScenarioAndSeed(path) !== undefined);
   if (scenario !== undefined)
@@ -149,7 +149,7 @@ export async function replayFailures(
 /** Like `tutti run`, takes the scenario of this folder by default. @throws InputError unless there is exactly one. */
 function scenarioForSeed(given: readonly string[]): string {
   const paths = orOwnScenarios(given).flatMap((path) =>
-    kindOf(path) === 'folder' ? findScenarioFiles([path]).files : path,
+    kindOfPath(path) === 'folder' ? findScenarioFiles([path]).files : path,
   );
   const [path] = paths;
   if (path === undefined || paths.length > 1)

@@ -2,7 +2,7 @@
 import { dirname, join, relative, resolve } from 'node:path';
 import { unlessFileError } from '../../base/files/file-error.ts';
 import { ancestorsOf, nearestWith } from '../../base/files/folders.ts';
-import { exists, kindOf, readFolder } from '../../base/files/read.ts';
+import { exists, kindOfPath, readFolder } from '../../base/files/read.ts';
 import type { TranslatedService } from '../../scenario/compose/translate.ts';
 import { InputError } from '../../scenario/errors.ts';
 import { didYouMean } from '../../scenario/values/wording.ts';
@@ -76,7 +76,7 @@ function evidentApplication(folder: string, all: Services, { client }: Wishes): 
 
 /** A monorepo keeps its packages in folders such as `backend` or `apps/api`. */
 function hasPackage(folder: string, depth: number): boolean {
-  if (kindOf(folder) !== 'folder') return false;
+  if (kindOfPath(folder) !== 'folder') return false;
   if (exists(join(folder, 'package.json'))) return true;
   if (depth === 0) return false;
   // A volume of a database may belong to another user.

@@ -1,7 +1,7 @@
 /** Finds the compose files of a project. Compose itself evaluates the variables that name them. */
 import { delimiter, isAbsolute, join } from 'node:path';
 import { parseEnvFile } from '../../base/files/env-file.ts';
-import { kindOf } from '../../base/files/read.ts';
+import { kindOfPath } from '../../base/files/read.ts';
 import { InputError } from '../../scenario/errors.ts';
 import { composeFileVariables } from '../../search/load/compose.ts';
 import { textOrNothing } from './template.ts';
@@ -37,11 +37,11 @@ function environmentFor(folder: string): NodeJS.ProcessEnv {
 }
 
 function defaultFileIn(folder: string): string | undefined {
-  return defaultNames.map((name) => join(folder, name)).find((path) => kindOf(path) === 'file');
+  return defaultNames.map((name) => join(folder, name)).find((path) => kindOfPath(path) === 'file');
 }
 
 function existing(source: string, paths: readonly string[]): readonly string[] {
-  const missing = paths.find((path) => kindOf(path) !== 'file');
+  const missing = paths.find((path) => kindOfPath(path) !== 'file');
   if (missing !== undefined) throw InputError.of(source, `there is no file ${missing}`, 'name a compose file');
   return paths;
 }

@@ -6,7 +6,7 @@
  */
 import { join } from 'node:path';
 import { parseEnvFile } from '../../base/files/env-file.ts';
-import { kindOf, readText } from '../../base/files/read.ts';
+import { kindOfPath, readText } from '../../base/files/read.ts';
 import type { TranslatedService } from '../../scenario/compose/translate.ts';
 import { endpointOf, servers } from './clients.ts';
 import { databasePortOf, isDatabase, membersOf, type Services, serverOf } from './services.ts';
@@ -24,7 +24,7 @@ const exampleFiles = ['.env.example', '.env.sample', '.env.template'];
 
 /** Reads `.env`, or in a fresh clone its example. Expands `${NAME}`, as Compose, Prisma and dotenv-expand do. */
 export function envFileIn(folder: string): { readonly variables: Variables; readonly todos: readonly string[] } {
-  const name = ['.env', ...exampleFiles].find((each) => kindOf(join(folder, each)) === 'file');
+  const name = ['.env', ...exampleFiles].find((each) => kindOfPath(join(folder, each)) === 'file');
   if (name === undefined) return { variables: {}, todos: [] };
   return {
     variables: expanded(parseEnvFile(readText(join(folder, name)))),

@@ -7,7 +7,7 @@ import { getTsconfig } from 'get-tsconfig';
 import { z } from 'zod';
 import { withForwardSlashes } from '../../base/files/folders.ts';
 import { jsonIn, lenient, manifestIn } from '../../base/files/manifest.ts';
-import { kindOf } from '../../base/files/read.ts';
+import { kindOfPath } from '../../base/files/read.ts';
 
 /** An application, and how it starts. */
 export interface EntryPoint {
@@ -47,7 +47,7 @@ export function plainEntry(file: string): EntryPoint {
 }
 
 export function isNodeFile(path: string): boolean {
-  return /\.[cm]?[jt]sx?$|(^|[/\\])[^./\\]+$/.test(path) && kindOf(path) === 'file';
+  return /\.[cm]?[jt]sx?$|(^|[/\\])[^./\\]+$/.test(path) && kindOfPath(path) === 'file';
 }
 
 type Words = readonly string[];
@@ -152,7 +152,7 @@ function sourceOf(path: string, folder: string): string | undefined {
 }
 
 function compilerOptionsIn(folder: string): { readonly outDir?: string; readonly rootDir?: string } {
-  if (kindOf(join(folder, 'tsconfig.json')) !== 'file') return {};
+  if (kindOfPath(join(folder, 'tsconfig.json')) !== 'file') return {};
   try {
     return getTsconfig(folder)?.config.compilerOptions ?? {};
   } catch {

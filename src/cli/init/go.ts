@@ -1,7 +1,7 @@
 /** Finds the main package of a Go application, and the command that builds a binary. */
 import { basename, dirname, join, relative, resolve } from 'node:path';
 import { ancestorsOf, nearestWith, withForwardSlashes } from '../../base/files/folders.ts';
-import { kindOf, readFolder } from '../../base/files/read.ts';
+import { kindOfPath, readFolder } from '../../base/files/read.ts';
 import { shellQuoted } from '../../base/shell.ts';
 import { type EntryPoint, plainEntry } from './entry.ts';
 import { goBuildInfoOf } from './go-build-info.ts';
@@ -16,7 +16,7 @@ export function goEntryIn(folder: string): EntryPoint | undefined {
 
 /** `path` is the folder of a main package, or one of its files. */
 export function goEntry(path: string): EntryPoint | undefined {
-  const main = path.endsWith('.go') && kindOf(path) === 'file' ? dirname(path) : path;
+  const main = path.endsWith('.go') && kindOfPath(path) === 'file' ? dirname(path) : path;
   const module = nearestWith('go.mod', ancestorsOf(resolve(main)));
   const file = mainFileOf(main);
   if (module === undefined || file === undefined) return undefined;
@@ -96,5 +96,5 @@ function mainFileOf(folder: string): string | undefined {
 }
 
 function namesIn(folder: string): readonly string[] {
-  return kindOf(folder) === 'folder' ? readFolder(folder).map(({ name }) => name) : [];
+  return kindOfPath(folder) === 'folder' ? readFolder(folder).map(({ name }) => name) : [];
 }

@@ -3,7 +3,7 @@ import { dirname, join, relative, resolve } from 'node:path';
 import { z } from 'zod';
 import { ancestorsOf, withForwardSlashes } from '../../base/files/folders.ts';
 import { lenient } from '../../base/files/manifest.ts';
-import { exists, kindOf, readText } from '../../base/files/read.ts';
+import { exists, kindOfPath, readText } from '../../base/files/read.ts';
 import { shellQuoted } from '../../base/shell.ts';
 import { type EntryPoint, plainEntry } from './entry.ts';
 import { textOrNothing } from './template.ts';
@@ -20,7 +20,7 @@ export function pythonEntryIn(folder: string): EntryPoint | undefined {
 }
 
 export function pythonEntry(file: string): EntryPoint | undefined {
-  if (!file.endsWith('.py') || kindOf(file) !== 'file') return undefined;
+  if (!file.endsWith('.py') || kindOfPath(file) !== 'file') return undefined;
   const project = pythonProjectAbove(dirname(resolve(file)));
   const root = relative('.', project ?? dirname(file)) || '.';
   const existing = ['.venv', 'venv', 'env'].find((name) => exists(join(root, name, 'pyvenv.cfg')));

@@ -1,7 +1,7 @@
 /** Facts about the services of a compose file: which are databases, and on which ports they listen. */
 import { resolve } from 'node:path';
 import { contains } from '../../base/files/folders.ts';
-import { kindOf, readText } from '../../base/files/read.ts';
+import { kindOfPath, readText } from '../../base/files/read.ts';
 import type { TranslatedService } from '../../scenario/compose/translate.ts';
 import { servers } from './clients.ts';
 
@@ -26,7 +26,7 @@ const otherDatabases = new Map([
 /** The image's name without registry, account and tag. A built image counts as the image that it extends. */
 function imageOf({ definition: { image = '', build } }: TranslatedService): string {
   const dockerfile = build && resolve(build.context, build.dockerfile ?? 'Dockerfile');
-  const text = dockerfile && kindOf(dockerfile) === 'file' ? readText(dockerfile) : '';
+  const text = dockerfile && kindOfPath(dockerfile) === 'file' ? readText(dockerfile) : '';
   const base = [...text.matchAll(/^FROM +(?:--\S+ +)*(\S+)/gim)].at(-1)?.[1] ?? image;
   return base.replace(/.*\//, '').replace(/[:@].*/, '');
 }

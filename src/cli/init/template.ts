@@ -1,5 +1,5 @@
 import { withForwardSlashes } from '../../base/files/folders.ts';
-import { kindOf, readText } from '../../base/files/read.ts';
+import { kindOfPath, readText } from '../../base/files/read.ts';
 import { shippedPath } from '../../base/installation/shipped-files.ts';
 import { shellQuoted } from '../../base/shell.ts';
 import { formatDate } from '../../scenario/index.ts';
@@ -46,5 +46,5 @@ export function startDateLine(): string {
 
 /** A file that the project lacks counts as empty. */
 export function textOrNothing(path: string): string {
-  return kindOf(path) === 'file' ? readText(path) : '';
+  return kindOfPath(path) === 'file' ? readText(path) : '';
 }

@@ -9,10 +9,10 @@ import { exists, readText } from '../../base/files/read.ts';
 import {
   basePythonOf,
   binariesOf,
-  commandsOf,
   cwdOnRealMachine,
   debianPackageOf,
   findBinary,
+  hostCommandsOf,
   isScript,
 } from '../../programs/index.ts';
 import { knownNamesOf } from '../../run/index.ts';
@@ -23,7 +23,7 @@ import { type ProgramPlan, parseScenario } from '../../scenario/index.ts';
 import { debianPackages } from '../../scenario/packages.ts';
 import { versionsOf } from '../../scenario/programs.ts';
 import { readSource, SourceDocument } from '../../scenario/source.ts';
-import { isPage } from '../../search/load/builds.ts';
+import { isPageProgram } from '../../search/load/builds.ts';
 import { readCompose } from '../../search/load/compose.ts';
 import { skeletons } from './clients.ts';
 import { goBuildOf } from './go.ts';
@@ -120,13 +120,13 @@ function needsOfProgram(
   folder: string,
 ): readonly Partial<WorkflowNeeds>[] {
   const place = { folder, cwd: cwdOnRealMachine(program, scenarioFolder) };
-  const stated = commandsOf(program).flatMap(namesOf);
+  const stated = hostCommandsOf(program).flatMap(namesOf);
   // An installed tool brings its interpreter, but a script of the project does not.
   const hasScript = stated.some((name) => name.includes('/') && !isAbsolute(name) && !environmentOf(name, place));
   const interpreters = hasScript
     ? [...binariesOf(program, scenarioFolder).keys()].flatMap((name) => namesOf([name]))
     : [];
-  const browser = isPage(program, scenarioFolder) ? skeletons.page?.prepare : undefined;
+  const browser = isPageProgram(program, scenarioFolder) ? skeletons.page?.prepare : undefined;
   return [
     { packages: program.run === undefined || browser !== undefined ? [sandboxPackage] : [] },
     ...[...new Set([...stated, ...interpreters])].map((name) => needsOfCommand(name, place)),

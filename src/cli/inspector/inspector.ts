@@ -3,7 +3,7 @@ import { EventEmitter, once } from 'node:events';
 import type { Worker } from 'node:worker_threads';
 import type { WebSocket } from 'ws';
 import { RunLink, type RunMessage } from './run-link.ts';
-import { listen } from './server.ts';
+import { listenForDebugger } from './server.ts';
 import { DebugTarget } from './target.ts';
 import { errorReply, Workers } from './workers.ts';
 
@@ -28,12 +28,12 @@ export interface InspectOptions {
  * Waits for a debugger, and executes the run under it. Returns the run's hash (its digest), or undefined if the run did
  * not finish, for example because a protocol's handler never returned.
  *
- * @throws any error from `listen` or from the run.
+ * @throws any error from `listenForDebugger` or from the run.
  */
 export async function inspect(options: InspectOptions): Promise<string | undefined> {
   const link = new RunLink();
   const debuggers = new EventEmitter();
-  const server = await listen(options.port, options.title, (socket) => {
+  const server = await listenForDebugger(options.port, options.title, (socket) => {
     const target = new DebugTarget({
       files: options.files,
       notify: (method, params) => socket.send(JSON.stringify({ method, params })),

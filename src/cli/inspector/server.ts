@@ -23,8 +23,8 @@ function isLocal({ headers }: IncomingMessage): boolean {
   return /^(?:localhost|127\.0\.0\.1|\[::1\])(?::\d+)?$/i.test(headers.host ?? '');
 }
 
-/** Takes any free port if `port` is not available. @throws the error of `listen`. */
-export async function listen(port: number, title: string, onSocket: (socket: WebSocket) => void) {
+/** Takes any free port if `port` is not available. @throws the error of `listenForDebugger`. */
+export async function listenForDebugger(port: number, title: string, onSocket: (socket: WebSocket) => void) {
   const id = randomUUID();
   const server = createServer().listen(port, loopback);
   await once(server, 'listening').catch(() => once(server.listen(0, loopback), 'listening'));

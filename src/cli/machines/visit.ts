@@ -17,7 +17,7 @@ import {
 } from '../../run/index.ts';
 import type { StopPoint } from '../../run/stop-point.ts';
 import { didYouMean } from '../../scenario/values/wording.ts';
-import { compressCheckpoints, eventCount, type Failure, firstDifference } from '../../search/failures/failure.ts';
+import { compressCheckpoints, divergenceWindowOf, eventCount, type Failure } from '../../search/failures/failure.ts';
 import { eventKinds, type SimNode, type Simulator, type TraceEntry } from '../../simulator/index.ts';
 import { differenceText, listNames, type OpenedRun, openRun, type RunChoice } from '../open-run.ts';
 import type { OptionValues } from '../options.ts';
@@ -133,5 +133,5 @@ function equalEvents({ digest, checkpoints: recorded }: Failure, details: RunDet
   if (digest === undefined || digest === details.digest) return Number.POSITIVE_INFINITY;
   if (recorded === undefined) return 0;
   const replayed = compressCheckpoints(details.checkpoints);
-  return firstDifference(recorded, replayed)?.after ?? Math.min(eventCount(recorded), eventCount(replayed));
+  return divergenceWindowOf(recorded, replayed)?.after ?? Math.min(eventCount(recorded), eventCount(replayed));
 }

@@ -1,6 +1,6 @@
 /** The messages and changes that the user has submitted, until the page shows them as done. */
 import type { ShownEntry } from './sightings.ts';
-import { beginningOf, indexOfId, keyOfRow, showsText } from './texts.ts';
+import { beginningOf, indexOfShownId, keyOfRow, showsText } from './texts.ts';
 
 /** Returns whether the list in the front tab shows the expected result of a send, an edit or a deletion. */
 export type ListCondition = (entries: readonly ShownEntry[]) => boolean;
@@ -11,7 +11,7 @@ export interface DeletedMessage {
   readonly versions: readonly string[];
 }
 
-export function isSettled(text: string): ListCondition {
+export function showsSettled(text: string): ListCondition {
   return (entries) => entries.some((entry) => !entry.pending && showsText(entry.text, text));
 }
 
@@ -25,12 +25,12 @@ export function isSettled(text: string): ListCondition {
 export function isGone({ id, versions }: DeletedMessage, before: readonly ShownEntry[]): ListCondition {
   const [text = id] = before.flatMap((entry) => beginningOf(entry.text, id) ?? []);
   const keys = keysOf(before);
-  const index = keys.findIndex((key) => indexOfId(key, id) >= 0);
+  const index = keys.findIndex((key) => indexOfShownId(key, id) >= 0);
   const neighbors = index === 0 ? keys.slice(1, 2) : keys.slice(0, index);
   const coversPlace: ListCondition = (entries) =>
     neighbors.length === 0 || keysOf(entries).some((key) => neighbors.includes(key));
   const showsVersion = (entry: ShownEntry) => [text, ...versions].some((version) => showsText(entry.text, version));
-  const remains = (entry: ShownEntry) => (entry.pending ? indexOfId(entry.text, id) >= 0 : showsVersion(entry));
+  const remains = (entry: ShownEntry) => (entry.pending ? indexOfShownId(entry.text, id) >= 0 : showsVersion(entry));
   return (entries) => coversPlace(entries) && !entries.some(remains);
 }
 

@@ -99,7 +99,7 @@ const typesOfKeys = new Map([
 ]);
 
 /** Returns the end of the sentence "The program calls definePage …", or undefined if the definition is valid. */
-export function mistakeIn(definition: Partial<PageDefinition> = {}): string | undefined {
+export function mistakeInPage(definition: Partial<PageDefinition> = {}): string | undefined {
   for (const [key, value] of Object.entries(definition)) {
     const types = typesOfKeys.get(key);
     if (types === undefined) return `with the unknown key \`${key}\`; use ${[...typesOfKeys.keys()].join(', ')}`;

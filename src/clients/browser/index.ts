@@ -3,7 +3,7 @@
  * own Playwright drives it. Outside tutti, `definePage` does nothing.
  */
 import { defineClient, simulation } from '../user/index.ts';
-import { mistakeIn, type PageDefinition } from './definition.ts';
+import { mistakeInPage, type PageDefinition } from './definition.ts';
 import { PageUser } from './page-user.ts';
 import { serveScreens } from './screens.ts';
 import { Tracing } from './tracing.ts';
@@ -34,7 +34,7 @@ export function definePage<Setup = unknown>(definition: PageDefinition<Setup>): 
   // The type `Setup` cannot be checked: the result of `setup` comes back as JSON, perhaps from another program.
   const untyped = definition as PageDefinition;
   const assignment = JSON.parse(process.env.TUTTI_CLIENT ?? 'null');
-  const mistake = mistakeInScenario(assignment) ?? mistakeIn(untyped);
+  const mistake = mistakeInScenario(assignment) ?? mistakeInPage(untyped);
   if (mistake === undefined) runPage(untyped, assignment.isFinalReader === true);
   else simulation()?.misused(`calls definePage ${mistake}`);
 }

@@ -9,7 +9,7 @@ import { renderMs } from './room-list.ts';
 import type { ShownRow, ViewportBox } from './sightings.ts';
 import { listen, reasonOf, report } from './simulation.ts';
 import type { Tabs } from './tabs.ts';
-import { indexOfId, keyOfRow } from './texts.ts';
+import { indexOfShownId, keyOfRow } from './texts.ts';
 import type { Tracing } from './tracing.ts';
 
 /** Bounds the scrolling, because tutti waits only 30 s for a screenshot. */
@@ -108,7 +108,7 @@ async function findMessages(tabs: Tabs, page: Page, wanted: readonly WantedMessa
 }
 
 function hasId({ text }: ShownRow, id: string): boolean {
-  return indexOfId(text, id) >= 0;
+  return indexOfShownId(text, id) >= 0;
 }
 
 function indexOfRowAbove(rows: readonly ShownRow[], { older }: WantedMessage): number {

@@ -2,7 +2,7 @@
 import type { Page } from 'playwright-core';
 import type { PageDefinition } from './definition.ts';
 import type { Tabs } from './tabs.ts';
-import { idOf, indexOfId } from './texts.ts';
+import { idOfText, indexOfShownId } from './texts.ts';
 
 /** Returns the end of the sentence "The program calls definePage …", or undefined if the selectors are valid. */
 export async function invalidSelectorIn(definition: PageDefinition, page: Page): Promise<string | undefined> {
@@ -18,8 +18,8 @@ export async function invalidSelectorIn(definition: PageDefinition, page: Page):
 
 /** The reason why the sender's page does not show a text as sent. */
 export async function whyUnacknowledged(text: string, { messages, pending }: PageDefinition, tabs: Tabs, page: Page) {
-  const id = idOf(text);
-  const entry = tabs.entries.find((each) => indexOfId(each.text, id) >= 0);
+  const id = idOfText(text);
+  const entry = tabs.entries.find((each) => indexOfShownId(each.text, id) >= 0);
   if (entry?.pending) {
     const mark = typeof pending === 'string' ? `\`pending\` ("${pending}")` : '`pending`';
     return `${mark} still marks ${id}; it must match only until the server has acknowledged a message`;

@@ -8,7 +8,7 @@ const nextWord = /([\p{L}\d][\p{L}\p{M}\d]*(?:-[a-z\d]+)*)(\s*(?:…|\.\.\.))?/u
 const plainStart = /^"?[\p{L}\d]/u;
 
 /** The index of the id as a whole word, or -1. An id may contain another: `c1-12` contains `c1-1`. */
-export function indexOfId(shown: string, id: string): number {
+export function indexOfShownId(shown: string, id: string): number {
   for (let index = shown.indexOf(id); index >= 0; index = shown.indexOf(id, index + 1)) {
     const isPartOfWord =
       /[a-z\d-]/i.test(shown.charAt(index - 1)) || /^[-.]?[a-z\d]/i.test(shown.slice(index + id.length));
@@ -17,14 +17,14 @@ export function indexOfId(shown: string, id: string): number {
   return -1;
 }
 
-export function idOf(sent: string): string {
+export function idOfText(sent: string): string {
   return sent.replace(/ .*/s, '');
 }
 
 /** Whether the element shows this version of a message. */
 export function showsText(shown: string, sent: string): boolean {
   const [id = '', start = ''] = sent.split(' ', 2);
-  const index = indexOfId(shown, id);
+  const index = indexOfShownId(shown, id);
   if (index < 0) return false;
   if (!plainStart.test(start)) return true;
   const [, firstWord = ''] = nextWord.exec(start) ?? [];
@@ -34,13 +34,13 @@ export function showsText(shown: string, sent: string): boolean {
 
 /** Whether the element may be on its way to showing this version: it shows at most a part of the word after the id. */
 export function beginsText(shown: string, sent: string): boolean {
-  const beginning = beginningOf(shown, idOf(sent));
-  return beginning !== undefined && beginningOf(sent, idOf(sent))?.startsWith(beginning) === true;
+  const beginning = beginningOf(shown, idOfText(sent));
+  return beginning !== undefined && beginningOf(sent, idOfText(sent))?.startsWith(beginning) === true;
 }
 
 /** The id and the word after it, as a text for `showsText`. Undefined if the element lacks the id. */
 export function beginningOf(shown: string, id: string): string | undefined {
-  const index = indexOfId(shown, id);
+  const index = indexOfShownId(shown, id);
   return index < 0 ? undefined : `${id} ${nextWord.exec(shown.slice(index + id.length))?.[1] ?? ''}`;
 }
 

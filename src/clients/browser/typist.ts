@@ -6,14 +6,14 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { Page } from 'playwright-core';
 import { Rejected, user } from '../user/index.ts';
-import { Acknowledgements, type DeletedMessage, isGone, isSettled, type ListCondition } from './acknowledgements.ts';
+import { Acknowledgements, type DeletedMessage, isGone, type ListCondition, showsSettled } from './acknowledgements.ts';
 import type { Alarm } from './alarm.ts';
 import type { PageDefinition, TypedMessage } from './definition.ts';
 import { whyUnacknowledged } from './selectors.ts';
 import type { ShownEntry } from './sightings.ts';
 import { reportFailure } from './simulation.ts';
 import { callbackLimitMs, type Tabs } from './tabs.ts';
-import { idOf } from './texts.ts';
+import { idOfText } from './texts.ts';
 
 /** The user types the next message once the previous one is acknowledged, or after this time. */
 const patienceMs = 1_000;
@@ -55,7 +55,7 @@ export class Typist {
   edit({ id, text }: TypedMessage): Promise<void> {
     return this.#change(async (page) => {
       await this.#definition.edit?.(page, { id, text, message: this.#tabs.locate(page, id).first() });
-      return isSettled(text);
+      return showsSettled(text);
     });
   }
 
@@ -88,7 +88,7 @@ export class Typist {
   async #send(page: Page, text: string): Promise<void> {
     let timer: NodeJS.Timeout | undefined;
     try {
-      await this.#definition.send?.(page, { id: idOf(text), text });
+      await this.#definition.send?.(page, { id: idOfText(text), text });
       timer = setTimeout(() => this.#giveUp(page, text), callbackLimitMs);
     } catch (error) {
       if (error instanceof Rejected) {
@@ -98,7 +98,7 @@ export class Typist {
       reportFailure('send', error);
       user.unknown(text);
     }
-    void this.#expect(isSettled(text)).then(() => {
+    void this.#expect(showsSettled(text)).then(() => {
       clearTimeout(timer);
       this.#hasAcknowledged = true;
       user.acknowledged(text);

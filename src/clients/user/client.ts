@@ -4,7 +4,7 @@
  */
 
 import { type ClientDefinition, changeKinds, type Incoming, minDelayMs, Rejected } from './definition.ts';
-import { textOf } from './error-text.ts';
+import { errorTextOf } from './error-text.ts';
 import { HandlerFault } from './handler.ts';
 import { RateLimited } from './rate-limited.ts';
 import type { UserListener, UserRequests } from './requests.ts';
@@ -12,7 +12,7 @@ import {
   type ChangeRequest,
   establish,
   GivenUp,
-  isChange,
+  isChangeRequest,
   isDiscarding,
   markFailed,
   type Outgoing,
@@ -20,7 +20,7 @@ import {
   type Session,
 } from './session.ts';
 import { listen, misused, type UserChannel } from './simulation.ts';
-import { hasMethod, isCursorAlone, isList, isMessage, reportOfList, reportOfMessage } from './validation.ts';
+import { hasMethod, isCursorAlone, isIncomingMessage, isList, reportOfList, reportOfMessage } from './validation.ts';
 
 const disconnectedText = 'the client is disconnected';
 const defaultTimeoutMs = 5000;
@@ -132,12 +132,12 @@ export class Client<Connection, Cursor> {
       }
       // Sends without a timeout could all hang and go unnoticed, so their pipeline waits for an acknowledgement.
       const isPipelineOpen = this.#definition.pipeline && (this.#reconnects || this.#hasAcknowledgement);
-      const mayOverlap = isPipelineOpen && !isChange(this.#outbox[0]);
+      const mayOverlap = isPipelineOpen && !isChangeRequest(this.#outbox[0]);
       const maySend = this.#commands.length === 0 && (isIdle || mayOverlap);
       const command = isIdle ? this.#commands.shift() : undefined;
       const next = maySend ? this.#outbox.shift() : undefined;
       if (command !== undefined) await this.#command(session, connection, command);
-      else if (isChange(next)) await this.#change(session, connection, next);
+      else if (isChangeRequest(next)) await this.#change(session, connection, next);
       else if (next !== undefined) this.#send(session, connection, next);
       else await this.#sleep();
     }
@@ -328,7 +328,7 @@ export class Client<Connection, Cursor> {
       const outcome = error instanceof Rejected ? 'rejected' : 'unknown';
       if (outcome === 'rejected') this.#delayMs = minDelayMs;
       else this.#fail(session, kind, error);
-      this.#channel.report({ type: 'changed', change, outcome, reason: textOf(error) });
+      this.#channel.report({ type: 'changed', change, outcome, reason: errorTextOf(error) });
     }
   }
 
@@ -362,7 +362,7 @@ export class Client<Connection, Cursor> {
     if (isRejected) this.#delayMs = minDelayMs;
     else if (isLimited) void this.#pauseOutbox('send', error);
     else this.#fail(session, 'send', error);
-    const reason = isRejected ? error.message : textOf(error);
+    const reason = isRejected ? error.message : errorTextOf(error);
     // The service has not taken the message, so the repeat needs no exemption, unless a later send may overtake it.
     if (isLimited && !message.isOversized && session.sends.length === 1) {
       session.retries.push(message);
@@ -408,7 +408,7 @@ export class Client<Connection, Cursor> {
       const report = async () => {
         if (!(await this.#deliver(session, room, message))) await new Promise(() => {});
       };
-      if (!isMessage(message) || isDiscarding(session, room)) return report();
+      if (!isIncomingMessage(message) || isDiscarding(session, room)) return report();
       return this.#handler.handle({ room, message, callee: deliver }, report, () => {
         hasHandlerFailed = true;
       });
@@ -494,7 +494,7 @@ export class Client<Connection, Cursor> {
 
   /** tutti quotes these log lines when it reports that a run is stuck. */
   #logFailure(callback: string, reason: unknown): void {
-    const text = textOf(reason);
+    const text = errorTextOf(reason);
     const { shared, device } = this.#assignment;
     console.log(`${shared ? `${device}: ` : ''}${callback} failed${text && `: ${text}`}`);
     const stack = reason instanceof Error ? reason.stack : undefined;

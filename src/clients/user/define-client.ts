@@ -2,9 +2,9 @@
 
 import { type Assignment, Client } from './client.ts';
 import type { ClientDefinition, Population } from './definition.ts';
-import { textOf } from './error-text.ts';
+import { errorTextOf } from './error-text.ts';
 import { listen, misused, simulation, splitByDevice, type UserChannel } from './simulation.ts';
-import { copyOfJson, mistakeIn } from './validation.ts';
+import { copyOfJson, mistakeInClient } from './validation.ts';
 
 /**
  * Runs a client that sends tutti's messages in order, and reports their outcomes and all deliveries. After an error or
@@ -31,7 +31,7 @@ export function defineClient<Connection = undefined, Cursor = unknown, Setup = u
   const assignment = process.env.TUTTI_CLIENT;
   // The type `Setup` cannot be checked: the result of `setup` comes back as JSON, perhaps from another program.
   const untyped = definition as ClientDefinition<Connection, Cursor>;
-  const mistake = assignment === undefined ? 'as a server; add `role: client`' : mistakeIn(untyped);
+  const mistake = assignment === undefined ? 'as a server; add `role: client`' : mistakeInClient(untyped);
   if (assignment === undefined || mistake !== undefined) misused(`calls defineClient ${mistake}`);
   else awaitSetup(untyped, JSON.parse(assignment), channel);
 }
@@ -48,7 +48,7 @@ function awaitSetup<Connection, Cursor>(
         const result = copyOfJson(await definition.setup?.(population), 'has a `setup` with a result');
         channel.report({ type: 'prepared', result });
       } catch (error) {
-        channel.report({ type: 'prepared', error: textOf(error) });
+        channel.report({ type: 'prepared', error: errorTextOf(error) });
       }
     });
   }

@@ -1,7 +1,7 @@
 /** Describes anything that user code may throw. */
 
 /** Returns the message of an error, followed by the message of its cause. */
-export function textOf(reason: unknown): string {
+export function errorTextOf(reason: unknown): string {
   const { message, code, cause, errors } = Object(reason);
   // An `AggregateError`, as after a failed connect to several addresses, has only the messages of its errors.
   const inner = cause ?? (Array.isArray(errors) ? errors[0] : undefined);

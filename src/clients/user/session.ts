@@ -57,7 +57,7 @@ export function markFailed(sends: readonly Send[], nowMs: number): void {
   for (const send of sends) send.failedMs ??= nowMs;
 }
 
-export function isChange(entry: Outgoing | ChangeRequest | undefined): entry is ChangeRequest {
+export function isChangeRequest(entry: Outgoing | ChangeRequest | undefined): entry is ChangeRequest {
   return entry !== undefined && 'change' in entry;
 }
 

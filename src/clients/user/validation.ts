@@ -10,7 +10,7 @@ import {
   type ListOptions,
   minDelayMs,
 } from './definition.ts';
-import { textOf } from './error-text.ts';
+import { errorTextOf } from './error-text.ts';
 import { misused } from './simulation.ts';
 
 const definitionTypes = new Map([
@@ -31,7 +31,7 @@ const definitionTypes = new Map([
 ]);
 
 /** Returns the end of the sentence "The program calls defineClient …", or undefined if the definition is valid. */
-export function mistakeIn<Connection, Cursor>(
+export function mistakeInClient<Connection, Cursor>(
   definition: ClientDefinition<Connection, Cursor> = {},
 ): string | undefined {
   for (const [key, value] of Object.entries(definition)) {
@@ -59,7 +59,7 @@ export function isList<Cursor>(incoming: Incoming<Cursor>): incoming is Incoming
   return 'list' in Object(incoming);
 }
 
-export function isMessage<Cursor>(incoming: Incoming<Cursor>): incoming is IncomingMessage<Cursor> {
+export function isIncomingMessage<Cursor>(incoming: Incoming<Cursor>): incoming is IncomingMessage<Cursor> {
   return !isList(incoming) && typeof Object(incoming).text === 'string';
 }
 
@@ -107,7 +107,7 @@ export function copyOfJson(value: unknown, subject: string): unknown {
   try {
     return value === undefined ? value : JSON.parse(JSON.stringify(value, check));
   } catch (error) {
-    misused(`${subject} that is no JSON (${textOf(error)}); use plain objects, arrays, strings and numbers`);
+    misused(`${subject} that is no JSON (${errorTextOf(error)}); use plain objects, arrays, strings and numbers`);
     return undefined;
   }
 }

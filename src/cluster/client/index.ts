@@ -18,7 +18,7 @@ import type { Settings } from '../../protocols/raft-chat/state/settings.ts';
 import { codec as roomsCodec } from '../../protocols/raft-chat/wire/codec.ts';
 import { realHost } from '../host.ts';
 import { Connections, loadSocketClass } from './connections.ts';
-import { maxIdBytes, topologyOf, type Welcome } from './login.ts';
+import { fullTopologyOf, maxIdBytes, type Welcome } from './login.ts';
 
 export type { Outcome };
 
@@ -261,7 +261,7 @@ const overheadBytes = maxIdBytes + 256;
 
 function boot(host: Host<AnyPacket>, welcome: Welcome, { protocol, after = {} }: ConnectOptions): Process<AnyPacket> {
   const { id, topology, urls, maxFrameBytes, maxTextBytes } = welcome;
-  const ownNode = protocol?.layout(topologyOf(topology))[id - 1];
+  const ownNode = protocol?.layout(fullTopologyOf(topology))[id - 1];
   if (ownNode !== undefined) return ownNode.boot(host);
   const settings = topology.settings as Settings;
   // The requests of one packet must fit into a frame.

@@ -38,7 +38,7 @@ export interface Welcome {
   readonly maxFrameBytes: number;
 }
 
-export function topologyOf({ slots, rooms, ...rest }: ClusterTopology): Topology {
+export function fullTopologyOf({ slots, rooms, ...rest }: ClusterTopology): Topology {
   const members = Array.from({ length: slots }, (_, nth) => nth + 1);
   return { ...rest, clients: slots, rooms: rooms.map((name) => ({ name, members })) };
 }

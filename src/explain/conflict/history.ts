@@ -34,7 +34,7 @@ export function historyOf(graph: HopGraph, node: NodeId, endIndex: number, room?
     const state = room !== undefined && isStateRecord(detail) ? (detail[room] ?? detail) : detail;
     if (isUp && state === last.state) continue;
     // A process reads its disk in several events. Only the state after the last one shows what has survived.
-    const isLoading = last?.kind === 'start' && graph.at(originOf(graph, index)).what === 'boot';
+    const isLoading = last?.kind === 'start' && graph.at(originIndexOf(graph, index)).what === 'boot';
     if (isLoading) history.pop();
     const isAfterGap = gap >= 0 && last === undefined && graph.at(handlerOf(graph, index)).what !== 'boot';
     if ((isUp && !isLoading) || isAfterGap) history.push({ kind: 'change', node, index, state });
@@ -52,7 +52,7 @@ function dropUnfinishedStart(history: Transition[]): void {
 }
 
 /** Returns the packet, timer, request or boot that led to the entry, directly or through disk calls and departures. */
-export function originOf(graph: HopGraph, index: number): number {
+export function originIndexOf(graph: HopGraph, index: number): number {
   let origin = handlerOf(graph, index);
   while (['disk', 'departure'].includes(graph.at(origin).what)) {
     const { node, cause } = graph.at(origin);
@@ -76,12 +76,12 @@ function lastEventAt(graph: HopGraph, node: NodeId, lastIndex: number): number |
 
 /** Returns the send of the packet that led to the entry. */
 export function sendOf(graph: HopGraph, index: number): number | undefined {
-  return graph.readAt(originOf(graph, index))[0]?.index;
+  return graph.readAt(originIndexOf(graph, index))[0]?.index;
 }
 
 /** Whether a delayed packet led to the entry. */
 export function isLate(graph: HopGraph, index: number): boolean {
-  const origin = originOf(graph, index);
+  const origin = originIndexOf(graph, index);
   return graph.timeOf(origin) - graph.timeOf(sendOf(graph, index) ?? origin) > promptUs;
 }
 

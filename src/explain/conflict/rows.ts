@@ -7,7 +7,15 @@ import { isObservation, packetOf } from '../../simulator/index.ts';
 import type { HopGraph } from '../graph/hop-graph.ts';
 import { stateChanges } from '../trace/state-changes.ts';
 import type { Conflict } from './conflict.ts';
-import { byIndex, handlerOf, isInterruption, isLate, originOf, sendOf, type TransitionHistory } from './history.ts';
+import {
+  byIndex,
+  handlerOf,
+  isInterruption,
+  isLate,
+  originIndexOf,
+  sendOf,
+  type TransitionHistory,
+} from './history.ts';
 
 const maxRows = 16;
 /** Of one rule, so that many elections leave room for a restart. */
@@ -143,7 +151,7 @@ class ReplicaEvents {
   rowOf(index: number): number {
     const graph = this.#graph;
     const [change = index] = this.lastChange(index);
-    return graph.at(originOf(graph, change) === originOf(graph, index) ? change : index).event;
+    return graph.at(originIndexOf(graph, change) === originIndexOf(graph, index) ? change : index).event;
   }
 }
 

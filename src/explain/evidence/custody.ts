@@ -7,7 +7,7 @@ import type { NodeId } from '../../contract/index.ts';
 import type { Custody } from '../../run/evidence.ts';
 import { type Copy, copiesOf, dataLossOf, diskWritesOf, loses } from '../graph/copies.ts';
 import { type HopGraph, isRead, type ReadHop } from '../graph/hop-graph.ts';
-import { endsOf } from '../graph/routes.ts';
+import { firstAndLast } from '../graph/routes.ts';
 import { type Stay, staysOf } from '../graph/states.ts';
 import { isAboutLateCopy, lateSyncIndexOf } from '../late-copy.ts';
 import { type Line, linesAt } from '../rows/lines.ts';
@@ -59,7 +59,7 @@ export function custodyOf(subject: MessageSubject, nodes: readonly NodeId[]): re
  * synced or none is, they count as one. If the trace lacks the first writes of the message, `mayLackCopies` is true.
  */
 function periodsOf(graph: HopGraph, copies: readonly Copy[], mayLackCopies: boolean): readonly Period[] {
-  const [first, last] = endsOf(copies);
+  const [first, last] = firstAndLast(copies);
   if (first === undefined || last === undefined) return copies.map((copy) => describeCopy(graph, copy, mayLackCopies));
   const isReplaced = (copy: Copy, nth: number) =>
     copy === last || (copy.file === last.file && (copy.endIndex ?? 0) > itemAt(copies, nth + 1).writeIndex);
@@ -144,12 +144,12 @@ export function storageLinesOf({ graph, path, endIndex }: MessageSubject): reado
   return [...writers].flatMap((node) => {
     const copies = copiesOf(graph, path, node, endIndex);
     const isGone = copies.every((copy) => (copy.endIndex ?? dataLossOf(graph, copy)) !== undefined);
-    return (isGone ? endsOf(copies) : []).flatMap((copy): Line[] => {
+    return (isGone ? firstAndLast(copies) : []).flatMap((copy): Line[] => {
       const { writeIndex, syncIndex = endIndex, renames } = copy;
       const lossIndex = dataLossOf(graph, copy);
       if (lossIndex === undefined) return [];
       const isSynced = syncIndex < lossIndex;
-      const calls = [...(isSynced ? [syncIndex] : []), ...endsOf(renames)].map((index) => ({ index }));
+      const calls = [...(isSynced ? [syncIndex] : []), ...firstAndLast(renames)].map((index) => ({ index }));
       const powerLoss = graph.indicesOf(node, 0, lossIndex).findLast((each) => graph.at(each).what === 'power-loss');
       return [{ index: writeIndex, remark: isSynced ? undefined : 'without a sync' }, ...calls, ...linesAt(powerLoss)];
     });

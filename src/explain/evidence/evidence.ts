@@ -6,7 +6,7 @@ import { deliveredId, type SourceLine } from '../../simulator/index.ts';
 import { type Conflict, conflictOf, disputeOf, hasTable } from '../conflict/conflict.ts';
 import { connectionsOf, isRoutine } from '../graph/connections.ts';
 import { earlyEffectIndexOf, isAboutLateCopy } from '../late-copy.ts';
-import { endOfFault, isExit } from '../rows/faults.ts';
+import { endIndexOfFault, isExit } from '../rows/faults.ts';
 import { type Line, linesAt, timelineRowOf } from '../rows/lines.ts';
 import { describeWrites } from '../rows/writes.ts';
 import { tableOf } from '../state-table.ts';
@@ -15,7 +15,7 @@ import { alterationLines } from './alteration.ts';
 import { custodyOf, storageLinesOf } from './custody.ts';
 import { connectionNotesOf, endedConnectionsOf } from './ended-connections.ts';
 import { rareEventsOf, requestsOf, stateDropsIn, triggersOf } from './events.ts';
-import { clockStepRowsOf, faultNounsOf, faultsOf, holdsOf } from './faults.ts';
+import { clockStepRowsOf, faultNounsOf, faultRowsOf, holdsOf } from './faults.ts';
 import { recordedCauseOf } from './fix.ts';
 import { pathTableOf } from './path-table.ts';
 import { forkPaths, isAboutChange, type Paths, pathsOf, stepsIn } from './paths.ts';
@@ -139,7 +139,7 @@ function candidatesOf(scope: Scope, paths: Paths, hasStates: boolean): readonly 
   const candidates: CandidateRows[] = [
     { tier: RowTier.path, lines: always },
     { tier: hasStates ? RowTier.near : RowTier.decisive, lines: storage },
-    ...[faultsOf, holdsOf, printedLinesOf, requestsOf, ...traffic].flatMap((select) => select(scope)),
+    ...[faultRowsOf, holdsOf, printedLinesOf, requestsOf, ...traffic].flatMap((select) => select(scope)),
     ...(hasStates ? mentionsAfterFocus(scope) : mentionsOf(scope)),
   ];
   const isInTable = ({ index }: Line) => paths.columns !== undefined && shown.has(index);
@@ -178,7 +178,7 @@ function raceTimelineOf(scope: Scope, paths: Paths, race: ObservedRace): readonl
       ofPaths.map(({ index }) => index),
     ),
     { tier: RowTier.decisive, lines: screenLines(scope, scope.target).slice(-2) },
-    ...faultsOf(scope),
+    ...faultRowsOf(scope),
     ...printed,
   ]);
   const absence = violatingIndex === undefined ? absenceOf(scope) : undefined;
@@ -205,7 +205,7 @@ function rankedRows(scope: Scope, candidates: readonly CandidateRows[]): readonl
   const { graph, followed, focusIndex, endIndex, shown } = scope;
   const faults = candidates.flatMap(({ tier, lines }) => (tier === RowTier.path ? lines : []));
   const anchors = [focusIndex, ...[...shown].filter((index) => index > focusIndex && index < endIndex)];
-  const recoveries = faults.flatMap(({ index }) => endOfFault(graph, index) ?? []);
+  const recoveries = faults.flatMap(({ index }) => endIndexOfFault(graph, index) ?? []);
   const distanceOf = ({ lines }: CandidateRows) => {
     const times = [...anchors, ...recoveries].map((index) => graph.timeOf(index));
     return Math.min(...lines.flatMap(({ index }) => times.map((atUs) => Math.abs(graph.timeOf(index) - atUs))));

@@ -6,7 +6,7 @@ import { hasWrongClocks } from '../../scenario/fault-classes.ts';
 import { formatDuration } from '../../scenario/index.ts';
 import { isPacketEntry, operationOf, sidesOf } from '../../simulator/index.ts';
 import { endOfHoldUs } from '../graph/operations.ts';
-import { beginsFault, endOfFault, isExit, isLeave, nounOfFault } from '../rows/faults.ts';
+import { beginsFault, endIndexOfFault, isExit, isLeave, nounOfFault } from '../rows/faults.ts';
 import type { Line } from '../rows/lines.ts';
 import { shapeOf } from '../trace/contrast.ts';
 import { aroundFocus, type CandidateRows, candidates, linesWhere, RowTier, type Scope } from './scope.ts';
@@ -21,7 +21,7 @@ function allFaultsOf(scope: Scope): readonly Line[] {
   const endIndex = finding.faults.length === 0 ? graph.finalReadsIndex : scope.endIndex;
   const faults = linesWhere(scope, (entry, index) => index < endIndex && beginsFault(graph, entry, index));
   // A leave says nothing if a message has still arrived after the return.
-  const isRecent = (index: number) => !hasWorked || (endOfFault(graph, index) ?? endIndex) > startIndex;
+  const isRecent = (index: number) => !hasWorked || (endIndexOfFault(graph, index) ?? endIndex) > startIndex;
   const leaves = linesWhere(scope, (entry, index) => {
     return entry.node === target && index < endIndex && isLeave(entry) && isRecent(index);
   });
@@ -49,7 +49,7 @@ export function clockStepRowsOf({ graph }: Scope): readonly RankedRow[] {
  * Each kind of fault has a row in every block. Of many faults, those nearest to the paths in place and time have their
  * own rows, and the first of those counts the faults of its kind.
  */
-export function faultsOf(scope: Scope): readonly CandidateRows[] {
+export function faultRowsOf(scope: Scope): readonly CandidateRows[] {
   const { graph, nodes, shown, startIndex, focusIndex } = scope;
   const ofPaths = new Set([...shown].flatMap((index) => graph.writtenAt(index)?.faults ?? []));
   const matters = (node: NodeId) => nodes.includes(node) || !graph.isOnlyClient(node);
@@ -57,7 +57,7 @@ export function faultsOf(scope: Scope): readonly CandidateRows[] {
     const entry = graph.at(index);
     const isOfPacket = isPacketEntry(entry);
     const isNear = isOfPacket ? ofPaths.has(index) : sidesOf(entry).every((side) => side.some(matters));
-    const sinceEndUs = graph.timeOf(startIndex) - graph.timeOf(endOfFault(graph, index) ?? index);
+    const sinceEndUs = graph.timeOf(startIndex) - graph.timeOf(endIndexOfFault(graph, index) ?? index);
     const distanceUs = Math.max(0, sinceEndUs, graph.timeOf(index) - graph.timeOf(focusIndex));
     const kind = nounOfFault(entry) ?? `${entry.node} ${entry.what === 'exit-reason' ? shapeOf(entry.detail) : ''}`;
     return { index, kind, isOfPacket, isNear, distanceUs, isInjected: !isExit(entry) };

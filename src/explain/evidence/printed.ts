@@ -5,7 +5,7 @@ import type { StackFrame } from '../../programs/machine/stack-frames.ts';
 import { broadcastOf, isFault } from '../../simulator/index.ts';
 import type { HopGraph } from '../graph/hop-graph.ts';
 import { type OutputLine, outputOf } from '../graph/output.ts';
-import { endOfFault, isLeave } from '../rows/faults.ts';
+import { endIndexOfFault, isLeave } from '../rows/faults.ts';
 import type { Line } from '../rows/lines.ts';
 import { contrast, shapeOf } from '../trace/contrast.ts';
 import { type CandidateRows, nearestOf, RowTier, type Scope } from './scope.ts';
@@ -59,7 +59,7 @@ const afterReturnUs = 1_000;
 function withoutLeaves(graph: HopGraph, node: NodeId, lines: readonly OutputLine[]): readonly OutputLine[] {
   const leaves = graph.indicesOf(node).flatMap((index) => {
     if (!isLeave(graph.at(index))) return [];
-    const returnIndex = endOfFault(graph, index);
+    const returnIndex = endIndexOfFault(graph, index);
     return { index, untilUs: returnIndex === undefined ? Infinity : graph.timeOf(returnIndex) + afterReturnUs };
   });
   return lines.filter(

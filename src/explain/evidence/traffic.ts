@@ -8,7 +8,7 @@ import type { NodeId } from '../../contract/index.ts';
 import { triggerOf } from '../graph/acts.ts';
 import { answerTo, type Connection, connectionsOf, isHttp, isRoutine } from '../graph/connections.ts';
 import { endsProcess } from '../graph/hop-graph.ts';
-import { carriesMessage, endsOf } from '../graph/routes.ts';
+import { carriesMessage, firstAndLast } from '../graph/routes.ts';
 import { type Line, linesAt } from '../rows/lines.ts';
 import { describeLoss, describeWrites, joinedTextOf } from '../rows/writes.ts';
 import { isStall } from '../subject.ts';
@@ -59,7 +59,9 @@ export function mentionsOf(scope: Scope): readonly CandidateRows[] {
     const isAside = isBystander(first.from, first) || isBystander(first.to, first);
     // The sentences say which clients have the message.
     const isFanOut = isAside && graph.isOnlyClient(first.to);
-    const chosen = isAside ? same.filter((hop) => !isFanOut || !isReadAtOnce(scope, hop)).slice(0, 1) : endsOf(same);
+    const chosen = isAside
+      ? same.filter((hop) => !isFanOut || !isReadAtOnce(scope, hop)).slice(0, 1)
+      : firstAndLast(same);
     return chosen.map((hop, nth) => ({
       tier: isAside ? RowTier.far : RowTier.message,
       lines: exchangeOf(scope, hop, {

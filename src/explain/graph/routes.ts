@@ -139,6 +139,6 @@ const blindSpotsOf = perGraph((graph): ReadonlySet<string> => {
 });
 
 /** The first and the last item. */
-export function endsOf<Item>(items: readonly Item[]): readonly Item[] {
+export function firstAndLast<Item>(items: readonly Item[]): readonly Item[] {
   return items.length <= 2 ? items : [itemAt(items, 0), lastOf(items)];
 }

@@ -116,7 +116,7 @@ const maxNodesOfActor = 3;
 
 export function describeFault(graph: HopGraph, index: number, followed: readonly MessageId[]): Phrase {
   const entry = graph.at(index);
-  const endIndex = endOfFault(graph, index);
+  const endIndex = endIndexOfFault(graph, index);
   const verb = endsProcess(entry) ? 'and restarts at' : 'until';
   const end = endIndex === undefined ? '' : `, ${verb} ${formatTime(graph.timeOf(endIndex))}`;
   if (entry.what === 'cut' || entry.what === 'clog' || entry.what === 'grey') {
@@ -158,7 +158,7 @@ function describeLosses(graph: HopGraph, powerLossIndex: number, followed: reado
 }
 
 /** Returns the index of the entry that ends the fault, or undefined if the fault has no duration or never ends. */
-export function endOfFault(graph: HopGraph, faultIndex: number): number | undefined {
+export function endIndexOfFault(graph: HopGraph, faultIndex: number): number | undefined {
   const isEnd = endTestOf(graph.at(faultIndex));
   for (let index = faultIndex; isEnd !== undefined && index < graph.entries.length; index++)
     if (isEnd(graph.at(index))) return index;

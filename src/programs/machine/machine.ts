@@ -10,7 +10,7 @@ import type { ProgramPlan, ReadyCheck } from '../../scenario/types.ts';
 import type { ExecRequest, Machine, MachineHost, TabAction } from '../../simulator/index.ts';
 import { OutOfResources } from '../../simulator/nodes/machine.ts';
 import { recordContractViolation, runUnguarded } from '../../simulator/sandbox/guard.ts';
-import { callOrigin, callSite, displayPath, originOf } from '../../simulator/sandbox/stack-trace.ts';
+import { callOrigin, callSite, displayPath, errorOriginOf } from '../../simulator/sandbox/stack-trace.ts';
 import { describeBrokenPage } from './broken-page.ts';
 import type { Diagnostics, OpenConnection } from './diagnostics.ts';
 import { FileSystem } from './files/file-system.ts';
@@ -483,7 +483,7 @@ export class ProgramMachine implements Machine<MachinePacket> {
   /** Only the output shows the stack of an error that was not thrown in Node. */
   #originOf({ code, signal, error }: Exit): ErrorOrigin {
     const { exitFrame } = this.#options.diagnostics;
-    const frame = error === undefined ? exitFrame && originOf(exitFrame) : callOrigin(this.#withRealPaths(error));
+    const frame = error === undefined ? exitFrame && errorOriginOf(exitFrame) : callOrigin(this.#withRealPaths(error));
     return { status: signal ?? code, ...frame };
   }
 

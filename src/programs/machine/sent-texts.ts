@@ -3,7 +3,7 @@
  * the version behind each element. The checker then gets the text as it was sent.
  */
 import { getOrCreate } from '../../base/maps.ts';
-import { beginningOf, beginsText, idOf, indexOfId, showsText } from '../../clients/browser/texts.ts';
+import { beginningOf, beginsText, idOfText, indexOfShownId, showsText } from '../../clients/browser/texts.ts';
 import type { MessageId } from '../../contract/index.ts';
 import type { ReportedList } from './user-messages.ts';
 
@@ -17,7 +17,7 @@ export class SentTexts {
   readonly #recognized = new Map<string, string>();
 
   add(text: string): void {
-    getOrCreate(this.#versions, idOf(text), () => []).push(text);
+    getOrCreate(this.#versions, idOfText(text), () => []).push(text);
   }
 
   versionsOf(id: MessageId): readonly string[] {
@@ -51,7 +51,7 @@ export class SentTexts {
    * incomplete too, and the checker gets only that.
    */
   #growingText(shown: string, text: string): string {
-    const id = idOf(text);
+    const id = idOfText(text);
     if (beginningOf(shown, id) === `${id} `) return id;
     const versions = this.versionsOf(id);
     return versions.includes(text) ? text : (versions.findLast((sent) => beginsText(shown, sent)) ?? text);
@@ -59,7 +59,7 @@ export class SentTexts {
 
   /** If the element shows no version, this is its text from the id on: an altered message, or a placeholder. */
   #textBehind(shown: string, onSeveral: (first: MessageId) => void): string | undefined {
-    const found = [...this.#versions].map(([id, versions]) => ({ id, versions, index: indexOfId(shown, id) }));
+    const found = [...this.#versions].map(([id, versions]) => ({ id, versions, index: indexOfShownId(shown, id) }));
     const [first, second] = found.filter(({ index }) => index >= 0).sort((one, other) => one.index - other.index);
     if (first === undefined) return undefined;
     if (second !== undefined) onSeveral(first.id);

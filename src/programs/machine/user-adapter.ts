@@ -5,7 +5,7 @@
  */
 
 import { getOrCreate } from '../../base/maps.ts';
-import { idOf } from '../../clients/browser/texts.ts';
+import { idOfText } from '../../clients/browser/texts.ts';
 import { messageIdOf, messageOf } from '../../contract/bytes/index.ts';
 import type { ChangeOperation, Message, MessageId, Observer, Operation, RoomId } from '../../contract/index.ts';
 import { recordContractViolation } from '../../simulator/sandbox/guard.ts';
@@ -206,7 +206,7 @@ export class UserAdapter {
 
   /** An entry that grows is a container. One that appears with several messages may show a bug of the product. */
   #onSeveralInEntry(room: RoomId, first: MessageId): void {
-    const hasGrown = this.#lists.get(room)?.texts.some((text) => idOf(text) === first);
+    const hasGrown = this.#lists.get(room)?.texts.some((text) => idOfText(text) === first);
     if (hasGrown) this.#diagnostics.listMistake = severalInOne;
     else this.#diagnostics.warnings.add(severalInOne);
   }

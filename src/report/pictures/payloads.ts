@@ -8,7 +8,7 @@ const dataFrames = [0x01, 0x02, 0x81, 0x82];
  * Shows bytes as they were on the wire or on disk, without decompressing them. Other values, except strings, become
  * JSON.
  */
-export function payloadOf(content: unknown, isWebSocket = false): string | undefined {
+export function payloadTextOf(content: unknown, isWebSocket = false): string | undefined {
   if (typeof content === 'string') return content;
   if (!(content instanceof Uint8Array)) return JSON.stringify(content, toJson, 2);
   const unmasked = isWebSocket && dataFrames.includes(content[0] ?? 0) ? maskedPayloads(content).map(textOf) : [];

@@ -28,7 +28,7 @@ import { type BlockRow, type FindingBlock, sentenceOf } from '../summary.ts';
 import type { FindingChats } from './chats/finding-chats.ts';
 import { chatsOfTrace } from './chats/of-trace.ts';
 import { type DiagramData, type Level, levels, type Row, type Span } from './diagram-data.ts';
-import { payloadOf } from './payloads.ts';
+import { payloadTextOf } from './payloads.ts';
 import { type DraftRow, Narrator } from './rows.ts';
 import { spansOf } from './spans.ts';
 import { statesOf } from './states.ts';
@@ -331,7 +331,7 @@ function payloadsOf(placed: readonly Placed[], maxLength: number): ReadonlyMap<D
   let room = maxLength;
   for (const draft of levels.flatMap((wanted) => drafts.filter(({ level }) => level === wanted))) {
     if (draft.content === undefined || draft.content === draft.label) continue;
-    const payload = room > 0 ? (payloadOf(draft.content, draft.isWebSocket) ?? '') : omittedPayload;
+    const payload = room > 0 ? (payloadTextOf(draft.content, draft.isWebSocket) ?? '') : omittedPayload;
     payloads.set(draft, payload);
     room -= payload.length;
   }

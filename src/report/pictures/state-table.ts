@@ -1,6 +1,6 @@
 /** Renders the table of a conflict between replicas. Each cell has the whole state, and highlights its changes. */
 import type { StateTable } from '../../run/evidence.ts';
-import { headingOf, isChanged, withSigns } from '../state-table.ts';
+import { isChanged, stateTableHeadingOf, withSigns } from '../state-table.ts';
 import { formatTime } from './diagram-data.ts';
 import { type Markup, markup } from './markup.ts';
 
@@ -21,7 +21,7 @@ export function stateTableOf(table: StateTable): Markup {
     return markup`<tbody><tr><th scope="rowgroup" colspan="${nodes.length}"><time>${formatTime(atUs)}</time> ${marked(text)}<tr>${states}\n`;
   });
   return markup`<div class="scroll"><table class="conflict">
-<caption>${withColors(table, headingOf(table))} <small>‹3› stands for three other items</small></caption>
+<caption>${withColors(table, stateTableHeadingOf(table))} <small>‹3› stands for three other items</small></caption>
 <thead><tr>${nodes.map((name) => markup`<th scope="col">${name}`)}
 ${bodies}</table></div>`;
 }

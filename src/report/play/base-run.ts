@@ -8,7 +8,7 @@ import { decisionsOf, nodeNamerOf, nodeNamesOf, type RunDetails, type RunOptions
 import { printCase } from '../../scenario/case-data.ts';
 import { InputError } from '../../scenario/errors.ts';
 import type { Case } from '../../scenario/index.ts';
-import { sourceOf } from '../../search/failures/failure.ts';
+import { runSourceOf } from '../../search/failures/failure.ts';
 import { withDownloadPaths } from '../../search/failures/file-paths.ts';
 import type { PreparedScenario } from '../../search/load/prepare.ts';
 import { isOfFault } from '../../simulator/random/index.ts';
@@ -33,7 +33,7 @@ export function baseRunOf(system: PreparedScenario, given: Case, limits = drawin
   requireAtMost('nodes', nodeNamesOf({ system, case: given }).length);
   const onProgress: RunOptions['onProgress'] = ({ events }) => requireAtMost('events', events);
   const details = runCase({ system, case: given, onProgress, recordDecisions: true }, 'unjudged').details;
-  const source = withDownloadPaths(sourceOf(system, toolVersion), savedFolder);
+  const source = withDownloadPaths(runSourceOf(system, toolVersion), savedFolder);
   const printedCase = printCase(listedCaseOf(given, details));
   return { saved: { ...source, digest: details.digest }, printedCase, scenario: { ...scenario, mutant } };
 }

@@ -14,7 +14,7 @@ export function lengthOfFault(rule: FaultRule): { readonly key: string; readonly
 const quote = 0x22;
 const lineFeed = 0x0a;
 
-export function boundsOf(execution: Execution): Bounds {
+export function boundsOfRun(execution: Execution): Bounds {
   const { simulator, scenario, checker, nemesis, phases, statistics, chaosEndUs } = execution;
   const { workloadStartUs = 0, performedOperations } = phases;
   const bounds = { messageBytes: 0, hasQuotes: false, hasLineBreaks: false, silenceUs: 0, faultUs: 0 };

@@ -69,13 +69,13 @@ export function ignored(keys: string): Readonly<Record<string, Rule<unknown>>> {
   return Object.fromEntries(keys.split(/\s+/).map((key) => [key, ignore]));
 }
 
-export function unsupported(remedy: string): Rule<unknown> {
+export function unsupportedKey(remedy: string): Rule<unknown> {
   return (draft, _, key) => draft.issues.push({ problem: `${key} is not supported`, remedy });
 }
 
 export const leaveOut = 'leave the service out: give it `count: 0` under `programs`';
 
-const unknown = unsupported(`remove the key, or ${leaveOut}`);
+const unknown = unsupportedKey(`remove the key, or ${leaveOut}`);
 
 /**
  * Applies the translation rule of each Compose key. A key without a rule is an error, because ignoring it could change

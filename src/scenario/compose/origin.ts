@@ -40,22 +40,26 @@ export function originsIn(files: readonly string[], textOf: (file: string) => st
   };
   const definitionsIn = (file: string, service: string, depth = 0): readonly Definition[] => {
     if (depth > maxDepth) return [];
-    const included = [valueAt(documentOf(file), 'include')].flat().flatMap((entry) => valueAt(entry, 'path') ?? entry);
-    const keys = valueAt(valueAt(documentOf(file), 'services'), service);
-    const base = valueAt(keys, 'extends');
-    const baseName = valueAt(base, 'service') ?? base;
+    const included = [valueOfKey(documentOf(file), 'include')]
+      .flat()
+      .flatMap((entry) => valueOfKey(entry, 'path') ?? entry);
+    const keys = valueOfKey(valueOfKey(documentOf(file), 'services'), service);
+    const base = valueOfKey(keys, 'extends');
+    const baseName = valueOfKey(base, 'service') ?? base;
     return [
       ...included.flatMap((path) =>
         typeof path === 'string' ? definitionsIn(beside(file, path), service, depth + 1) : [],
       ),
-      ...(typeof baseName === 'string' ? definitionsIn(beside(file, valueAt(base, 'file')), baseName, depth + 1) : []),
+      ...(typeof baseName === 'string'
+        ? definitionsIn(beside(file, valueOfKey(base, 'file')), baseName, depth + 1)
+        : []),
       ...(keys === undefined ? [] : [{ file, keys }]),
     ];
   };
   return (service, part) => {
     const stated = files
       .flatMap((file) => definitionsIn(file, service))
-      .map(({ file, keys }) => ({ file, value: part === undefined ? keys : valueAt(keys, part.key) }))
+      .map(({ file, keys }) => ({ file, value: part === undefined ? keys : valueOfKey(keys, part.key) }))
       .filter(({ value }) => value !== undefined);
     const last = stated.findLast(({ value }) => JSON.stringify(value).includes(part?.entry ?? ''));
     // A scalar or list item comes from the last file that sets it. A mapping is merged from several files, so name them
@@ -73,7 +77,7 @@ export function parsedOrNothing(text = ''): unknown {
   }
 }
 
-export function valueAt(mapping: unknown, key: string): unknown {
+export function valueOfKey(mapping: unknown, key: string): unknown {
   return isMapping(mapping) && Object.hasOwn(mapping, key) ? Reflect.get(mapping, key) : undefined;
 }
 

@@ -1,7 +1,7 @@
 /** Lists the other compose files that a compose file names. The output of `docker compose config` does not show them. */
 
 import { isMapping, sortedEntries } from '../values/fields.ts';
-import { parsedOrNothing, valueAt } from './origin.ts';
+import { parsedOrNothing, valueOfKey } from './origin.ts';
 
 /** The paths are relative to the file that names them. */
 export interface Reference {
@@ -12,15 +12,15 @@ export interface Reference {
 
 export function referencesIn(text: string): readonly Reference[] {
   const document = parsedOrNothing(text);
-  const services = valueAt(document, 'services');
+  const services = valueOfKey(document, 'services');
   const bases = sortedEntries(isMapping(services) ? { ...services } : {}).map(([, service]) =>
-    valueAt(valueAt(service, 'extends'), 'file'),
+    valueOfKey(valueOfKey(service, 'extends'), 'file'),
   );
-  return [valueAt(document, 'include'), bases].flat().flatMap((entry) =>
-    textsOf(valueAt(entry, 'path') ?? entry).map((file) => ({
+  return [valueOfKey(document, 'include'), bases].flat().flatMap((entry) =>
+    textsOf(valueOfKey(entry, 'path') ?? entry).map((file) => ({
       file,
-      projectFolder: textsOf(valueAt(entry, 'project_directory'))[0],
-      envFiles: textsOf(valueAt(entry, 'env_file')),
+      projectFolder: textsOf(valueOfKey(entry, 'project_directory'))[0],
+      envFiles: textsOf(valueOfKey(entry, 'env_file')),
     })),
   );
 }

@@ -3,7 +3,7 @@
 import { defined } from '../../base/assert.ts';
 import { sortedEntries } from '../values/fields.ts';
 import { formatDuration } from '../values/units.ts';
-import { applyRules, type Draft, ignore, ignored, leaveOut, type TranslationRules, unsupported } from './draft.ts';
+import { applyRules, type Draft, ignore, ignored, leaveOut, type TranslationRules, unsupportedKey } from './draft.ts';
 import type { Attachment, ComposeBuild, Deploy, Service } from './project.ts';
 import { addFile, addMount, addVolumesFrom } from './storage.ts';
 
@@ -13,12 +13,12 @@ const copyTo = (key: string) => (draft: Draft, value: unknown) => {
 
 const warn = (draft: Draft, _: unknown, key: string) => draft.warnings.push(`${key} of ${draft.name} has no effect`);
 
-const prebuilt = unsupported('build the image yourself, and name it with `image` in place of `build`');
-const useNames = unsupported('remove the key, and use the names of services or their `aliases`');
-const needsRealMachine = unsupported(
+const prebuilt = unsupportedKey('build the image yourself, and name it with `image` in place of `build`');
+const useNames = unsupportedKey('remove the key, and use the names of services or their `aliases`');
+const needsRealMachine = unsupportedKey(
   `a simulated machine has no access to the real machine; remove the key, or ${leaveOut}`,
 );
-const ownMachine = unsupported(`each service has a machine of its own; remove the key, or ${leaveOut}`);
+const ownMachine = unsupportedKey(`each service has a machine of its own; remove the key, or ${leaveOut}`);
 
 export const serviceRules: TranslationRules<Service> = {
   image(draft, image) {
@@ -35,7 +35,7 @@ export const serviceRules: TranslationRules<Service> = {
   // ignored.
   platform(draft, platform) {
     if (/^linux(\/(amd64|x86_64|arm64|aarch64)(\/.*)?)?$/.test(platform)) return;
-    unsupported(`use an image for linux/amd64 or linux/arm64, or ${leaveOut}`)(
+    unsupportedKey(`use an image for linux/amd64 or linux/arm64, or ${leaveOut}`)(
       draft,
       platform,
       `the platform ${platform}`,
@@ -43,7 +43,7 @@ export const serviceRules: TranslationRules<Service> = {
   },
   entrypoint(draft, entrypoint) {
     const words = [...entrypoint, ...(draft.service.command ?? [])];
-    if (words.length === 0) unsupported('add `command`')(draft, entrypoint, 'an empty entrypoint without a command');
+    if (words.length === 0) unsupportedKey('add `command`')(draft, entrypoint, 'an empty entrypoint without a command');
     draft.keys.exec = entrypoint.length > 0 ? entrypoint : words;
   },
   command(draft, command) {
@@ -126,12 +126,12 @@ export const serviceRules: TranslationRules<Service> = {
   device_cgroup_rules: needsRealMachine,
   gpus: needsRealMachine,
   use_api_socket: needsRealMachine,
-  runtime: unsupported(`only Linux programs run here; remove the key, or ${leaveOut}`),
+  runtime: unsupportedKey(`only Linux programs run here; remove the key, or ${leaveOut}`),
   ipc: ownMachine,
   pid: ownMachine,
   uts: ownMachine,
-  post_start: unsupported('move the command into the entrypoint, or into a service of its own'),
-  pre_stop: unsupported('handle the stop signal in the entrypoint'),
+  post_start: unsupportedKey('move the command into the entrypoint, or into a service of its own'),
+  pre_stop: unsupportedKey('handle the stop signal in the entrypoint'),
 };
 
 const buildRules: TranslationRules<ComposeBuild> = {

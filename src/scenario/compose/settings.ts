@@ -21,7 +21,7 @@ const configLine = /^([\w.-]+)[\s:=]+("[^"]*"|'[^']*'|\S+)/;
  * environment variables, and the first matching line of its mounted configuration files. As in Docker's official
  * images, a variable `NAME_FILE` sets `NAME` to the content of that file.
  */
-export function settingsOf({ service, files, mounts, textOf }: Draft): ComposeSettings {
+export function composeSettingsOf({ service, files, mounts, textOf }: Draft): ComposeSettings {
   const contentOf = (path: string) => {
     const target = sortedKeys(mounts).findLast((target) => `${path}/`.startsWith(`${target}/`));
     return (files[path] ?? (target && textOf(`${mounts[target]}${path.slice(target.length)}`)))?.replace(/\n+$/, '');

@@ -11,7 +11,7 @@ import { applyRules, type ComposeContext, type Draft, type ProgramKeys, programN
 import type { OriginOf, Part } from './origin.ts';
 import { type Project, replicasOf, type Service } from './project.ts';
 import { serviceRules } from './service-keys.ts';
-import { type ComposeSettings, settingsOf } from './settings.ts';
+import { type ComposeSettings, composeSettingsOf } from './settings.ts';
 
 export interface TranslatedService {
   /** The name of the program that runs this Compose service. */
@@ -94,13 +94,13 @@ export function translate(file: string, input: Input): Translation {
       file: fileOf(draft.name),
       definition: draft.service,
       keys: keysOf(draft),
-      settings: () => settingsOf(draft),
+      settings: () => composeSettingsOf(draft),
     })),
     leftOut: sortedEntries(whole.services)
       .filter(([name]) => counts.get(programNameOf(name)) === 0)
       .map(([name, service]) => ({
         name: programNameOf(name),
-        settings: () => settingsOf(draftOf(name, service, { project, placeOf, textOf })),
+        settings: () => composeSettingsOf(draftOf(name, service, { project, placeOf, textOf })),
       })),
     secretFiles: [...new Set(secretFiles)].sort(),
     secretTexts: () => secretTextsOf(input),

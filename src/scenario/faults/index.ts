@@ -2,7 +2,7 @@
 
 import type { z } from 'zod';
 import { defined } from '../../base/assert.ts';
-import { keysOf, mapping, verbSchema } from '../values/fields.ts';
+import { declaredKeysOf, mapping, verbSchema } from '../values/fields.ts';
 import { onlyFor } from '../values/system-kind.ts';
 import { cutSchema, targetSchema } from '../values/targets.ts';
 import { type AtLeast, type Timing, timingKeys, timingOf } from '../values/timing.ts';
@@ -61,7 +61,7 @@ export function actionSchemaWith<Keys extends z.core.$ZodShape, Others>(
     const described =
       takes === 'cut' ? cutSchema.describe(`${summary} ${cutSchema.description}`) : targetSchema.describe(summary);
     const subject = restriction ? onlyFor(restriction.system, restriction.remedy, described) : described;
-    const ownKeys = keysOf(keys);
+    const ownKeys = declaredKeysOf(keys);
     return mapping({ ...otherKeys, [verb]: subject, ...keys }).transform((parsed, context) => {
       const input = parsed as z.output<z.ZodObject<Keys>> & Readonly<Record<string, unknown>>;
       const values = Object.fromEntries(ownKeys.map((key) => [key, input[key]]));

@@ -58,13 +58,13 @@ export function addIssue(
 }
 
 /** Returns the keys in the order in which the schema declares them. */
-export function keysOf(shape: z.core.$ZodShape): readonly string[] {
+export function declaredKeysOf(shape: z.core.$ZodShape): readonly string[] {
   return Object.keys(shape);
 }
 
 /** A mapping with exactly these keys. */
 export function mapping<Shape extends z.core.$ZodShape>(shape: Shape) {
-  const allowed = keysOf(shape).join(', ');
+  const allowed = declaredKeysOf(shape).join(', ');
   return z.strictObject(shape, {
     error: (issue) =>
       issue.code === 'unrecognized_keys'
@@ -302,7 +302,7 @@ function missingVerb(noun: string, keys: readonly string[], verbs: VerbSchemas<u
 
 function keysOfMapping(schema: z.core.$ZodType): readonly string[] {
   if (schema instanceof z.ZodPipe) return keysOfMapping(schema.in);
-  return schema instanceof z.ZodObject ? keysOf(schema.shape) : [];
+  return schema instanceof z.ZodObject ? declaredKeysOf(schema.shape) : [];
 }
 
 export function flag() {

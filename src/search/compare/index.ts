@@ -42,7 +42,7 @@ export interface Cell extends Judgement {
 }
 
 /** Whether the cell is `inconclusive` because a violation may be hidden, and not just because too little was tested. */
-export function isInDoubt(cell: Cell): boolean {
+export function isCellInDoubt(cell: Cell): boolean {
   return withoutCoverageGaps(cell).verdict === 'inconclusive';
 }
 
@@ -227,7 +227,7 @@ class ModelTally {
   get mayHideViolation(): boolean {
     const { guarantees } = this.scenario.prepared.scenario;
     const canDrop = (claim: Claim) => claim !== 'reliable' && this.#isViolated(claim) && isClaimed(claim, guarantees);
-    return claims.some(canDrop) && [...this.#cells.values()].some(isInDoubt);
+    return claims.some(canDrop) && [...this.#cells.values()].some(isCellInDoubt);
   }
 
   dropViolatedClaims(): void {

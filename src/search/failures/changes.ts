@@ -6,7 +6,7 @@ import { toolVersion } from '../../base/installation/version.ts';
 import { describeMachine, nodeVersionPattern, ownNodeName } from '../load/builds.ts';
 import { type ChangedEntry, changedEntries, changedFiles, hashOfFile } from '../load/fingerprint.ts';
 import type { PreparedScenario } from '../load/prepare.ts';
-import { isOfSystem, partHashesOf, sizesOf } from '../load/system-parts.ts';
+import { isOfSystem, partHashesOf, sizeEntriesOf } from '../load/system-parts.ts';
 import { type Failure, failureFormat, type SavedRun } from './failure.ts';
 import { isLeftToScenario, recordedPartsOf } from './migration.ts';
 
@@ -83,7 +83,7 @@ function editsOf(failure: Recording, prepared: PreparedScenario): Pick<Changes, 
   const keys = [...new Set([...current.keys(), ...recorded.keys()])];
   const isComparable = (key: string) => isOfSystem(key) || (recorded.has(key) && current.has(key));
   const edited = keys.filter((key) => isComparable(key) && recorded.get(key) !== current.get(key));
-  const ofCase = sizesOf(failure.case).map(([key]) => key);
+  const ofCase = sizeEntriesOf(failure.case).map(([key]) => key);
   const isUsed = (key: string) => (isOfSystem(key) && !ofCase.includes(key)) || isLeftToScenario(key, failure);
   return { editedKeys: edited.filter(isUsed), unusedKeys: edited.filter((key) => !isUsed(key)) };
 }

@@ -23,7 +23,7 @@ import {
 } from '../../run/index.ts';
 import { type Case, faultsOf, isRepeated } from '../../scenario/index.ts';
 import { type Checkpoints, type DivergenceWindow, findDivergence } from '../../simulator/index.ts';
-import { describeMachine, idsOf } from '../load/builds.ts';
+import { buildIdsOf, describeMachine } from '../load/builds.ts';
 import { fileHashes, folderListings } from '../load/fingerprint.ts';
 import type { PreparedScenario } from '../load/prepare.ts';
 import { isOfSystem, maskedSettingsOf, partHashesOf } from '../load/system-parts.ts';
@@ -198,7 +198,7 @@ export function failureOfRun(
   const otherKeys = otherKeysOf(result, violation.key);
   const isTimeout = endsAtRealLimit(violation);
   return {
-    ...sourceOf(prepared, toolVersion),
+    ...runSourceOf(prepared, toolVersion),
     ...(checks.length > 0 && { checks }),
     ...(folder !== undefined && { files: fileHashes(details.filesRead, folder, services) }),
     ...(Object.keys(folders).length > 0 && { folders }),
@@ -222,7 +222,7 @@ export function failureOfRun(
   };
 }
 
-export function sourceOf(prepared: PreparedScenario, toolVersion: string): RunSource {
+export function runSourceOf(prepared: PreparedScenario, toolVersion: string): RunSource {
   const { scenario, scenarioFile, replacements, fingerprint } = prepared;
   const { protocol, mutant } = replacements;
   const set = maskedSettingsOf(prepared).filter(isOfSystem);
@@ -249,7 +249,7 @@ function environmentOf(
   });
   const hasLinuxProgram = prepared.scenario.programs?.some(({ run }) => run === undefined);
   return {
-    ...(builds.size > 0 && { binaries: idsOf(builds) }),
+    ...(builds.size > 0 && { binaries: buildIdsOf(builds) }),
     ...(releases.length > 0 && { releases: Object.fromEntries(releases) }),
     ...(hasLinuxProgram && { machine: describeMachine(), architecture: process.arch }),
   };
@@ -317,7 +317,7 @@ export function compressCheckpoints({ every, items: checkpoints }: Checkpoints):
 }
 
 /** The range of events in which two runs first differ. Undefined if all their common checkpoints are equal. */
-export function firstDifference(one: EncodedRunHashes, other: EncodedRunHashes): DivergenceWindow | undefined {
+export function divergenceWindowOf(one: EncodedRunHashes, other: EncodedRunHashes): DivergenceWindow | undefined {
   return findDivergence(expandCheckpoints(one), expandCheckpoints(other));
 }
 

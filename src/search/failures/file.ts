@@ -7,7 +7,7 @@
 import { dirname } from 'node:path';
 import { isDeepStrictEqual } from 'node:util';
 import { isOwnFile, projectOf } from '../../base/files/project.ts';
-import { kindOf, readText } from '../../base/files/read.ts';
+import { kindOfPath, readText } from '../../base/files/read.ts';
 import { optionTexts } from '../../base/option-texts.ts';
 import { shellQuoted } from '../../base/shell.ts';
 import { SetupError } from '../../run/index.ts';
@@ -142,7 +142,7 @@ function usablePathOf(runFile: RunFile, key: 'scenario' | 'protocol', named: str
     const remedy = `if you trust this file, keep it in one project with its ${key}, and run tutti there; ${ofPaths}`;
     throw errorIn(runFile, [key], `the ${key} ${path} is ${place}`, remedy);
   }
-  if (kindOf(path) !== 'file')
+  if (kindOfPath(path) !== 'file')
     throw errorIn(runFile, [key], `there is no ${key} ${path}`, `${ofPaths}: correct it, or move this file back`);
   check.checkFile(path);
   // The loader would find no protocol in a script either, but only after running it.

@@ -5,12 +5,12 @@
 
 import { basename, dirname, join } from 'node:path';
 import { realPathOf } from '../../base/files/project.ts';
-import { kindOf, readText } from '../../base/files/read.ts';
+import { kindOfPath, readText } from '../../base/files/read.ts';
 import { errorAt } from '../../scenario/errors.ts';
 import type { Expectation, InvalidScenario, ScenarioError } from '../../scenario/index.ts';
 import type { ChosenProtocol, PreparedScenario } from '../load/prepare.ts';
 import { isOfSystem } from '../load/system-parts.ts';
-import { type Failure, sourceOf } from './failure.ts';
+import { type Failure, runSourceOf } from './failure.ts';
 import { type FailureFile, prepareFailure } from './file.ts';
 import { isInstalled } from './file-paths.ts';
 import { readFailure, readUnlessOtherJson } from './file-text.ts';
@@ -46,7 +46,9 @@ export function regressionFilesOf(scenarioFile: string): readonly string[] {
     if (failure === undefined) return false;
     if (!('case' in failure) || failure.finding === undefined) return true;
     const { scenario } = failure;
-    return scenario === undefined || kindOf(scenario) !== 'file' || realPathOf(scenario) === realPathOf(scenarioFile);
+    return (
+      scenario === undefined || kindOfPath(scenario) !== 'file' || realPathOf(scenario) === realPathOf(scenarioFile)
+    );
   });
 }
 
@@ -97,7 +99,7 @@ function notKeptError(file: string): ScenarioError {
  * binaries and machine, which describe the code with the bug. Also drops `set`, so that each search can run the test.
  */
 export function asRegression(failure: Failure, system: PreparedScenario): Failure {
-  const renewed = { ...withRoomsInCase(failure, system), ...sourceOf(system, failure.toolVersion) };
+  const renewed = { ...withRoomsInCase(failure, system), ...runSourceOf(system, failure.toolVersion) };
   const { set, files, folders, binaries, releases, machine, architecture, checkpoints, ...regression } = renewed;
   return { ...regression, expect: 'passed' };
 }

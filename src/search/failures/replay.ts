@@ -32,8 +32,8 @@ import { type Changes, changesSinceRecording } from './changes.ts';
 import { checksNeededBy } from './checks.ts';
 import {
   compressCheckpoints,
+  divergenceWindowOf,
   type Failure,
-  firstDifference,
   focusOfFailure,
   lastEventOf,
   needsStartedSystem,
@@ -141,7 +141,8 @@ export function replay(
     finding,
     report: report && isRecordedRun ? withNeedsOf(failure, report) : report,
     otherReports: others.map(explain),
-    divergence: failure.checkpoints && firstDifference(failure.checkpoints, compressCheckpoints(details.checkpoints)),
+    divergence:
+      failure.checkpoints && divergenceWindowOf(failure.checkpoints, compressCheckpoints(details.checkpoints)),
   };
 }
 

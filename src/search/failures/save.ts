@@ -10,7 +10,7 @@ import { withFileErrors } from '../../base/files/file-error.ts';
 import { withLocks } from '../../base/files/lock.ts';
 import { markOutputPath } from '../../base/files/output-marker.ts';
 import { realPathOf } from '../../base/files/project.ts';
-import { kindOf, readText } from '../../base/files/read.ts';
+import { kindOfPath, readText } from '../../base/files/read.ts';
 import { createFolder, writeAtomically } from '../../base/files/write.ts';
 import type { Failure } from './failure.ts';
 import { availableFileName, isSameRun } from './file-names.ts';
@@ -32,7 +32,7 @@ export function saveFailure(
   markOutputPath(file, projects);
   createFolder(dirname(file));
   return withLocks([join(realPathOf(dirname(file)), basename(previous))], () => {
-    const isOwn = kindOf(file) !== 'file' || versionOf(file) === ownVersion;
+    const isOwn = kindOfPath(file) !== 'file' || versionOf(file) === ownVersion;
     const existing = isOwn ? undefined : tryReadFailure(file);
     const isShared = existing !== undefined && isSameRun(existing, failure);
     if (!isOwn && !isShared) copyTo(previous, file, projects);

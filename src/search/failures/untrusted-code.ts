@@ -7,7 +7,7 @@ import { existsSync, realpathSync } from 'node:fs';
 import { basename, dirname, join, relative, resolve } from 'node:path';
 import { ancestorsOf, contains, withForwardSlashes } from '../../base/files/folders.ts';
 import { markerName } from '../../base/files/output-names.ts';
-import { kindOf, readFolder } from '../../base/files/read.ts';
+import { kindOfPath, readFolder } from '../../base/files/read.ts';
 import { getOrCreate } from '../../base/maps.ts';
 import { InputError } from '../../scenario/errors.ts';
 import { trackedFilesIn } from '../load/git.ts';
@@ -44,7 +44,7 @@ export class UntrustedCode implements LoadCheck {
   /** The imports of a program are unknown before it runs, so each file of the folder counts. */
   checkProgram(name: string, paths: readonly string[]): void {
     for (const { place, folder } of paths.flatMap((path) => this.#untrustedPlacesOf(path))) {
-      if (kindOf(place) === 'file') this.checkFile(place);
+      if (kindOfPath(place) === 'file') this.checkFile(place);
       const untracked = firstCodeIn(folder, this.#trackedIn(folder));
       if (untracked !== undefined) throw this.#refusal(`the program "${name}" could load ${shown(untracked)}`, folder);
     }

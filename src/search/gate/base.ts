@@ -7,7 +7,7 @@ import { fork } from 'node:child_process';
 import { once } from 'node:events';
 import { realpathSync } from 'node:fs';
 import { assert } from '../../base/assert.ts';
-import { kindOf, readFolder } from '../../base/files/read.ts';
+import { kindOfPath, readFolder } from '../../base/files/read.ts';
 import { shippedPath } from '../../base/installation/shipped-files.ts';
 import { itemAt } from '../../base/lists.ts';
 import type { NoCount } from '../../judge/gate.ts';
@@ -25,7 +25,7 @@ import type { ScenarioPair } from './load.ts';
 
 /** @throws InputError if the base is missing, or a scenario has no file. */
 export function openBase(dir: string, scenarios: readonly PreparedScenario[]): Base {
-  if (kindOf(dir) !== 'folder' || readFolder(dir).length === 0) {
+  if (kindOfPath(dir) !== 'folder' || readFolder(dir).length === 0) {
     const remedy = 'check out the base, for example with `git worktree add ../base main`, then install and build it';
     throw InputError.of('--base', `there is no checkout in ${dir}`, remedy);
   }

@@ -12,7 +12,7 @@ import { writeAtomically } from '../../base/files/write.ts';
 import { toolVersion } from '../../base/installation/version.ts';
 import { versionsOf } from '../../scenario/programs.ts';
 import type { SharedOptions } from '../base-revision.ts';
-import { idsOf } from '../load/builds.ts';
+import { buildIdsOf } from '../load/builds.ts';
 import { envFileName } from '../load/credentials.ts';
 import { changedEntries, changedFiles, entryFilesOf, fingerprintOf, hashOfFile } from '../load/fingerprint.ts';
 import { type PreparedScenario, protocolFilesOf } from '../load/prepare.ts';
@@ -83,7 +83,7 @@ function inputsOf(prepared: PreparedScenario): readonly unknown[] {
   const { scenario, statedKeys, fingerprint, mutant, code } = prepared;
   // The search draws the values that the scenario does not state, so a stated default makes a difference.
   const ofScenario = [scenario, [...statedKeys].sort(), mutant];
-  const ofCode = [fingerprint, idsOf(prepared.binaries()), protocolFilesOf(prepared).map(hashOfFile)];
+  const ofCode = [fingerprint, buildIdsOf(prepared.binaries()), protocolFilesOf(prepared).map(hashOfFile)];
   const projects = (code.projects ?? []).map((root) => ({ root, names: namesBelow(root) }));
   const paths = projects.flatMap(({ root, names }) => names.map((name) => join(root, name)));
   return [ofScenario, ofCode, projects.map(({ names }) => names), secretsOf(prepared, paths)];

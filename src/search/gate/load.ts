@@ -7,7 +7,7 @@ import { ancestorsOf, nearestWith } from '../../base/files/folders.ts';
 import { manifestIn } from '../../base/files/manifest.ts';
 import { readText } from '../../base/files/read.ts';
 import { optionTexts } from '../../base/option-texts.ts';
-import { binariesOf, imageOfBase, locate, mountsOf, pathsOfImage } from '../../programs/index.ts';
+import { binariesOf, imageOfBase, locateProgram, mountsOf, pathsOfImage } from '../../programs/index.ts';
 import { InputError } from '../../scenario/errors.ts';
 import type { ProgramPlan } from '../../scenario/index.ts';
 import { versionsOf } from '../../scenario/programs.ts';
@@ -93,7 +93,7 @@ function loadedPathsOf(prepared: PreparedScenario): readonly string[] {
 function pathsOf(program: ProgramPlan, folder: string): readonly string[] {
   return [
     ...binariesOf(program, folder).values(),
-    ...locate(program, folder).binaries,
+    ...locateProgram(program, folder).binaries,
     ...mountsOf(program, folder).map(([, path]) => path),
     ...(program.image === undefined
       ? entryFilesOf(program, folder).filter(isModule).flatMap(packagesOf)

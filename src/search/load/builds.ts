@@ -11,7 +11,7 @@ import {
   browserFilesOf,
   debianReleaseOf,
   imageOfProgram,
-  locate,
+  locateProgram,
   pullableNameOf,
   pullCommands,
 } from '../../programs/index.ts';
@@ -47,9 +47,9 @@ const debianReleasePattern = /^[a-z\d][a-z\d+.-]*=\d[\w.+:~-]*$/;
 export function buildsOf(programs: readonly ProgramPlan[], folder: string): ReadonlyMap<string, Build> {
   const builds = new Map<string, Build>();
   for (const program of programs) {
-    const { sourceRoot } = locate(program, folder);
+    const { sourceRoot } = locateProgram(program, folder);
     const binaries = versionsOf(program).flatMap((version) => [...binariesOf(version, folder)]);
-    const browser = isPage(program, folder) ? browserFilesOf(sourceRoot).binary : undefined;
+    const browser = isPageProgram(program, folder) ? browserFilesOf(sourceRoot).binary : undefined;
     if (browser !== undefined) binaries.push(['Chromium', browser]);
     for (const [name, path] of binaries) getOrCreate(builds, name, () => binaryBuild(path, sourceRoot));
     const image = imageBuild(program, folder);
@@ -67,7 +67,7 @@ export function buildsOf(programs: readonly ProgramPlan[], folder: string): Read
   return builds;
 }
 
-export function idsOf(builds: ReadonlyMap<string, Build>): Record<string, string> {
+export function buildIdsOf(builds: ReadonlyMap<string, Build>): Record<string, string> {
   return Object.fromEntries([...builds].map(([name, { id }]) => [name, id]));
 }
 
@@ -115,7 +115,7 @@ function imageBuild(program: ProgramPlan, folder: string): Build | undefined {
   };
 }
 
-export function isPage(program: ProgramPlan, folder: string): boolean {
+export function isPageProgram(program: ProgramPlan, folder: string): boolean {
   const mayBePage = program.role === 'client' && program.image === undefined;
   return mayBePage && entryFilesOf(program, folder).some((file) => readFileSync(file).includes('tutti/browser'));
 }

@@ -6,7 +6,7 @@ import { basename, dirname, isAbsolute, join, relative, resolve } from 'node:pat
 import { getEnvironmentData, setEnvironmentData } from 'node:worker_threads';
 import { parseEnvFile } from '../../base/files/env-file.ts';
 import { unlessFileError } from '../../base/files/file-error.ts';
-import { kindOf, readText } from '../../base/files/read.ts';
+import { kindOfPath, readText } from '../../base/files/read.ts';
 import { itemAt } from '../../base/lists.ts';
 import { isInProjectOf } from '../../programs/index.ts';
 import type { HostPath } from '../../scenario/compose/draft.ts';
@@ -29,7 +29,7 @@ interface Reading {
  */
 export function readCompose({ compose, counts }: ComposeRequest, folder: string): Translation | Issue {
   const inFolder = (path: string) => (isAbsolute(path) ? path : join(folder, path));
-  const missing = [compose].flat().find((path) => kindOf(inFolder(path)) !== 'file');
+  const missing = [compose].flat().find((path) => kindOfPath(inFolder(path)) !== 'file');
   if (missing !== undefined) {
     return {
       problem: `there is no file ${missing}`,
@@ -46,7 +46,7 @@ export function readCompose({ compose, counts }: ComposeRequest, folder: string)
   const placeOf = (target: string): HostPath => {
     const exists = existsSync(target);
     const real = exists ? realpathSync(target) : target;
-    const kind = exists ? (kindOf(real) === 'folder' ? 'folder' : 'file') : undefined;
+    const kind = exists ? (kindOfPath(real) === 'folder' ? 'folder' : 'file') : undefined;
     const isInProject = [dirname(itemAt(files, 0)), folder].some((start) => isInProjectOf(start, real));
     return { path: relative(realpathSync(folder), target) || '.', isInProject, kind };
   };

@@ -10,7 +10,7 @@ import { parseEnvFile } from '../../base/files/env-file.ts';
 import { unlessFileError } from '../../base/files/file-error.ts';
 import { ancestorsOf } from '../../base/files/folders.ts';
 import { isInProject, projectOf } from '../../base/files/project.ts';
-import { kindOf, readFolder, readText } from '../../base/files/read.ts';
+import { kindOfPath, readFolder, readText } from '../../base/files/read.ts';
 import { getOrCreate } from '../../base/maps.ts';
 import { namedCredentialsIn } from '../../base/named-credentials.ts';
 import { lazySecrets, looksRandom, masked } from '../../base/secrets.ts';
@@ -209,5 +209,5 @@ function jsonFieldsOf([name, value = '']: Setting): readonly Setting[] {
 
 /** Empty for a folder, a pipe, or a file that cannot be read. */
 function textOf(path: string): string {
-  return unlessFileError(() => (kindOf(path) === 'file' ? readText(path) : '')) ?? '';
+  return unlessFileError(() => (kindOfPath(path) === 'file' ? readText(path) : '')) ?? '';
 }

@@ -2,7 +2,7 @@
 
 import { dirname, join, resolve } from 'node:path';
 import { FileError, unlessFileError } from '../../base/files/file-error.ts';
-import { kindOf, readText, requireSize, type SizeLimit } from '../../base/files/read.ts';
+import { kindOfPath, readText, requireSize, type SizeLimit } from '../../base/files/read.ts';
 import { inputLimits } from '../../base/limits.ts';
 import { referencesIn } from '../../scenario/compose/references.ts';
 import { findExcessOfYaml } from '../../scenario/source.ts';
@@ -52,7 +52,7 @@ function* reachedFrom(paths: readonly string[]): Generator<{ path: string; envFi
     const beside = (other: string) => resolve(dirname(path), other);
     for (const reference of referencesIn(unlessFileError(() => readText(path)) ?? '')) {
       const file = beside(reference.file);
-      if (unlessFileError(() => kindOf(file)) !== 'file' || reached.has(file)) continue;
+      if (unlessFileError(() => kindOfPath(file)) !== 'file' || reached.has(file)) continue;
       const project = reference.projectFolder === undefined ? dirname(file) : beside(reference.projectFolder);
       reached.set(file, [join(project, '.env'), ...reference.envFiles.map(beside)]);
     }

@@ -3,9 +3,9 @@ import { createHash } from 'node:crypto';
 import { existsSync, readdirSync, readFileSync, realpathSync, statSync } from 'node:fs';
 import { basename, isAbsolute, join, relative, resolve } from 'node:path';
 import { withForwardSlashes } from '../../base/files/folders.ts';
-import { kindOf } from '../../base/files/read.ts';
+import { kindOfPath } from '../../base/files/read.ts';
 import { shippedPath } from '../../base/installation/shipped-files.ts';
-import { basePythonOf, commandsOf, mountsOf, visibleNamesIn } from '../../programs/index.ts';
+import { basePythonOf, hostCommandsOf, mountsOf, visibleNamesIn } from '../../programs/index.ts';
 import type { Translation } from '../../scenario/compose/translate.ts';
 import type { ProgramPlan } from '../../scenario/index.ts';
 import { versionsOf } from '../../scenario/programs.ts';
@@ -48,7 +48,7 @@ export function fileHashes(files: Iterable<string>, folder: string, services?: T
   const base = realpathSync(folder);
   const secrets = services?.secretFiles.map((path) => realpathSync(resolve(base, path))) ?? [];
   const paths = [...files]
-    .filter((file) => kindOf(file) === 'file')
+    .filter((file) => kindOfPath(file) === 'file')
     .map((file) => realpathSync(file))
     .filter((file) => basename(file) !== 'pyvenv.cfg' && !(file.includes('/bin/') && basePythonOf(file)))
     .filter((file) => !secrets.includes(file) && !envFileName.test(basename(file)));
@@ -63,7 +63,7 @@ const nameSeparator = '/';
 /** Returns the entry names of each folder among `paths`, keyed by the folder's path relative to `folder`. */
 export function folderListings(paths: Iterable<string>, folder: string): Record<string, string> {
   const base = realpathSync(folder);
-  const folders = [...paths].filter((path) => kindOf(path) === 'folder').map((path) => realpathSync(path));
+  const folders = [...paths].filter((path) => kindOfPath(path) === 'folder').map((path) => realpathSync(path));
   return Object.fromEntries(
     folders
       .sort()
@@ -103,7 +103,7 @@ export function changedEntries(
     const listed = resolve(base, path);
     if (!mayRead(listed)) return [];
     const before = new Set(namesOfListing(listing));
-    const now = new Set(kindOf(listed) === 'folder' ? visibleNamesIn(listed) : []);
+    const now = new Set(kindOfPath(listed) === 'folder' ? visibleNamesIn(listed) : []);
     return [...new Set([...now, ...before])]
       .filter((name) => now.has(name) !== before.has(name))
       .map((name): ChangedEntry => ({ path: join(path, name), change: now.has(name) ? 'new' : 'gone' }));
@@ -125,8 +125,8 @@ export function hashOfFile(path: string): string {
  */
 export function entryFilesOf(program: ProgramPlan, folder: string): readonly string[] {
   if (program.run !== undefined) return [resolve(folder, program.run)];
-  const words = commandsOf(program).flatMap((command) => command.slice(1));
+  const words = hostCommandsOf(program).flatMap((command) => command.slice(1));
   const paths = words.filter((word) => !isAbsolute(word)).map((word) => resolve(folder, program.cwd ?? '.', word));
   const mounted = mountsOf(program, folder).map(([, path]) => path);
-  return [...paths, ...mounted].filter((path) => existsSync(path) && kindOf(path) === 'file');
+  return [...paths, ...mounted].filter((path) => existsSync(path) && kindOfPath(path) === 'file');
 }

@@ -4,7 +4,7 @@ import { existsSync } from 'node:fs';
 import { basename, dirname, extname, join, resolve } from 'node:path';
 import { defined } from '../../base/assert.ts';
 import { withForwardSlashes } from '../../base/files/folders.ts';
-import { kindOf } from '../../base/files/read.ts';
+import { kindOfPath } from '../../base/files/read.ts';
 import type { ContractViolation, Protocol } from '../../contract/index.ts';
 import { lastAnswersAndOutput } from '../../explain/last-answers.ts';
 import { ProgramError, programSystem, shimWarningsOf } from '../../programs/index.ts';
@@ -203,7 +203,7 @@ export function prepare(
     ...parsed,
     ...loaded,
     file,
-    scenarioFile: kindOf(file) === 'file' ? file : undefined,
+    scenarioFile: kindOfPath(file) === 'file' ? file : undefined,
     chosen,
     nextVersion,
     mutant,

@@ -1,14 +1,14 @@
 /** Finds the files and binaries of a program, and checks that they exist. */
 
 import { basename, dirname, resolve } from 'node:path';
-import { kindOf, readFolder } from '../../base/files/read.ts';
+import { kindOfPath, readFolder } from '../../base/files/read.ts';
 import { itemAt } from '../../base/lists.ts';
 import {
   binariesOf,
   cwdOnRealMachine,
   findBinary,
   installationRemedy,
-  locate,
+  locateProgram,
   mountsOf,
   pathsOfImage,
   whyLinuxIsUnavailable,
@@ -25,7 +25,7 @@ interface MissingPart {
 
 /** The real folder that the program sees as its project. */
 export function projectFolderOf(program: ProgramPlan, folder: string): string {
-  return locate(program, folder).sourceRoot;
+  return locateProgram(program, folder).sourceRoot;
 }
 
 /** The files and folders from which the program finds its code. A binary of the PATH is the user's choice, not the scenario's. */
@@ -46,12 +46,14 @@ export function missingPartOf(program: ProgramPlan, folder: string): MissingPart
   const { run, exec, image, setup, ready, commands, cwd, mounts } = program;
   const remedy = `paths are relative to the folder of the scenario, ${folder}`;
   const directory = cwdOnRealMachine(program, folder);
-  if (kindOf(directory) !== 'folder') return { key: 'cwd', message: `there is no folder ${cwd ?? folder}`, remedy };
+  if (kindOfPath(directory) !== 'folder') return { key: 'cwd', message: `there is no folder ${cwd ?? folder}`, remedy };
   if (run !== undefined)
-    return kindOf(resolve(folder, run)) === 'file'
+    return kindOfPath(resolve(folder, run)) === 'file'
       ? undefined
       : { key: 'run', message: noSuchFile(run, folder), remedy };
-  const source = Object.values(mounts).find((path) => !['file', 'folder'].includes(`${kindOf(resolve(folder, path))}`));
+  const source = Object.values(mounts).find(
+    (path) => !['file', 'folder'].includes(`${kindOfPath(resolve(folder, path))}`),
+  );
   if (source !== undefined) return { key: 'mounts', message: noSuchFile(source, folder), remedy };
   // The reason why this machine cannot run Linux binaries in the simulator, if any.
   const obstacle = whyLinuxIsUnavailable();
@@ -70,13 +72,13 @@ export function missingPartOf(program: ProgramPlan, folder: string): MissingPart
 function missingBinary(key: MissingPart['key'], name: string, cwd: string): MissingPart | undefined {
   if (findBinary(name, cwd) !== undefined) return undefined;
   if (!name.includes('/')) return { key, message: `${name} is not on the PATH`, remedy: installationRemedy(name) };
-  if (kindOf(resolve(cwd, name)) === 'file')
+  if (kindOfPath(resolve(cwd, name)) === 'file')
     return { key, message: `${name} is not executable`, remedy: `chmod +x ${name}` };
   return { key, message: noSuchFile(name, cwd), remedy: `paths are relative to the working directory, ${cwd}` };
 }
 
 function noSuchFile(file: string, folder: string): string {
   const parent = dirname(resolve(folder, file));
-  const siblings = kindOf(parent) === 'folder' ? readFolder(parent).map((entry) => entry.name) : [];
+  const siblings = kindOfPath(parent) === 'folder' ? readFolder(parent).map((entry) => entry.name) : [];
   return `there is no file ${file}${didYouMean(basename(file), siblings)}`;
 }

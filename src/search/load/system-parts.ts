@@ -61,7 +61,7 @@ export function partHashesOf(prepared: PreparedScenario, readEnv?: EnvReader): R
   const secrets = lazySecrets(() =>
     folder === undefined ? [] : credentialsOf({ scenario, services }, folder, [], readEnv),
   );
-  const sizes = sizesOf({ topology: { ...scenario.statedTopology, ...topology }, settings: scenario.settings });
+  const sizes = sizeEntriesOf({ topology: { ...scenario.statedTopology, ...topology }, settings: scenario.settings });
   const isSet = (key: string) => !isOfSystem(key) && sets.map(sectionOf).includes(keyAsWritten(key));
   const parts = [
     ...codeParts.map(([key, value]) => [key, masked(secrets, value)] as const),
@@ -79,7 +79,10 @@ function hashedPartOf({ fromUs, rooms, ...others }: Case['workload']): Partial<C
 }
 
 /** The values of `topology` and `settings`, by the keys that a case replaces one by one. */
-export function sizesOf({ topology, settings }: Pick<Case, 'topology' | 'settings'>): (readonly [string, unknown])[] {
+export function sizeEntriesOf({
+  topology,
+  settings,
+}: Pick<Case, 'topology' | 'settings'>): (readonly [string, unknown])[] {
   const { tiers = {}, ...sizes } = topology;
   const sections = { topology: sizes, 'topology.tiers': tiers, settings };
   return Object.entries(sections).flatMap(([section, values]) =>

@@ -3,7 +3,7 @@ import { z } from 'zod';
 import { shorten } from '../../base/cut.ts';
 import { commandArgumentKinds, observationNames, type Protocol, roles } from '../../contract/index.ts';
 import { errorAt, InputError } from '../../scenario/errors.ts';
-import { keysOf, sortedKeys } from '../../scenario/values/fields.ts';
+import { declaredKeysOf, sortedKeys } from '../../scenario/values/fields.ts';
 import { targetKeywords } from '../../scenario/values/targets.ts';
 import { didYouMean, nearest } from '../../scenario/values/wording.ts';
 import { findIssueOfClaims, type ProtocolIssue } from './validate-claims.ts';
@@ -153,7 +153,7 @@ function findIssueOfTiers({ tiers = {}, commands = {} }: Protocol): ProtocolIssu
 
 /** A protocol may have members of its own, but a misspelled `model` would silently give it the default. */
 function findMisspelledMember(protocol: Protocol): ProtocolIssue | undefined {
-  const absent = keysOf(protocolSchema.shape).filter((member) => !(member in protocol));
+  const absent = declaredKeysOf(protocolSchema.shape).filter((member) => !(member in protocol));
   const key = sortedKeys(protocol).find((each) => !(each in protocolSchema.shape) && nearest(each, absent));
   return key === undefined ? undefined : { keys: [key], problem: `unknown member "${key}"${didYouMean(key, absent)}` };
 }

@@ -233,7 +233,7 @@ export function encodeEvent(kind: number, node: NodeId): number {
   return (node << 3) | kind;
 }
 
-export function kindOf(kindAndNode: number): number {
+export function unpackKind(kindAndNode: number): number {
   return kindAndNode & 7;
 }
 

@@ -11,7 +11,7 @@
  * several processors, the size of a packet, and a limit of the queues.
  */
 import { Queue } from '../../base/queue.ts';
-import { type EventQueue, kindOf, QueuedEvent } from '../engine/event-queue.ts';
+import { type EventQueue, QueuedEvent, unpackKind } from '../engine/event-queue.ts';
 import type { OutgoingPacket } from './outgoing-packet.ts';
 import type { ServiceQueue } from './service-queue.ts';
 
@@ -75,7 +75,7 @@ export class Pacer {
     const isSending = this.#outbox.length > 0;
     if (!isSending && work.isEmpty) return;
     const { nowUs } = queue;
-    if (isSending || kindOf(work.firstKindAndNode) === QueuedEvent.packet) capacity.charge(nowUs);
+    if (isSending || unpackKind(work.firstKindAndNode) === QueuedEvent.packet) capacity.charge(nowUs);
     const endUs = Math.max(nowUs, capacity.readyUs);
     saturation.add(capacity.busySinceUs(nowUs) ?? nowUs, endUs);
     const isSlowed = !isSending && work.costUs > 0;

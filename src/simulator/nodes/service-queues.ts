@@ -7,7 +7,7 @@
 import { defined } from '../../base/assert.ts';
 import type { Queue } from '../../base/queue.ts';
 import type { EventLog } from '../engine/event-log.ts';
-import { type EventQueue, kindOf, QueuedEvent } from '../engine/event-queue.ts';
+import { type EventQueue, QueuedEvent, unpackKind } from '../engine/event-queue.ts';
 import type { SimNode } from './node.ts';
 import type { OutgoingPacket } from './outgoing-packet.ts';
 import { Pacer, type Saturation } from './pacer.ts';
@@ -55,7 +55,7 @@ export class ServiceQueues {
 
   /** Serves an event of a node with a queue, or lets the event wait. */
   enqueue(node: SimNode, kindAndNode: number, slot: number): void {
-    const inbox = kindOf(kindAndNode) === QueuedEvent.packet ? node.inbox : undefined;
+    const inbox = unpackKind(kindAndNode) === QueuedEvent.packet ? node.inbox : undefined;
     if (inbox === undefined) this.#enqueueWork(node, kindAndNode, slot);
     else inbox.add(kindAndNode, slot);
   }

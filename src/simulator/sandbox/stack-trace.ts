@@ -65,14 +65,14 @@ export function callSite(error: unknown): string | undefined {
   return location && `${location.file}:${location.line}:${location.column}`;
 }
 
-/** The `originOf` the first location in user code on an error's stack. */
+/** The `errorOriginOf` the first location in user code on an error's stack. */
 export function callOrigin(error: unknown): ErrorOrigin | undefined {
   const frame = firstUserFrame(parseStack(error));
-  return frame && originOf(frame);
+  return frame && errorOriginOf(frame);
 }
 
 /** Leaves out the class of a method, because versions of Node print that differently. */
-export function originOf({ file, functionName = '' }: Pick<Frame, 'file' | 'functionName'>): ErrorOrigin {
+export function errorOriginOf({ file, functionName = '' }: Pick<Frame, 'file' | 'functionName'>): ErrorOrigin {
   const name = /(?:^|[. ])([\w$#]+)$/.exec(functionName.replace(/ \[as .*\]$/, ''))?.[1];
   return { ...(name !== undefined && { function: name }), file: withForwardSlashes(file).replace(/.*\//s, '') };
 }

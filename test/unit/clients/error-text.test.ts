@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { textOf } from '../../../src/clients/user/error-text.ts';
+import { errorTextOf } from '../../../src/clients/user/error-text.ts';
 
 it.each<[string, unknown, string]>([
   ['an error with a cause', new Error('fetch failed', { cause: new Error('reset') }), 'fetch failed: reset'],
@@ -7,5 +7,5 @@ it.each<[string, unknown, string]>([
   ['a plain object', { status: 503 }, '{"status":503}'],
   ['a string', 'no room', 'no room'],
 ])('describes %s', (_, reason, text) => {
-  expect(textOf(reason)).toBe(text);
+  expect(errorTextOf(reason)).toBe(text);
 });

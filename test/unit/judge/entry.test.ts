@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
 import { type EntryId, findingsWithEntry, nameOfEntry } from '../../../src/judge/index.ts';
-import { knownWaiver, scopeOf } from '../../../src/judge/known.ts';
+import { knownScopeOf, knownWaiver } from '../../../src/judge/known.ts';
 import type { ScopeFacts } from '../../../src/judge/verdict.ts';
 import type { FaultSet, KnownFinding, KnownScope } from '../../../src/scenario/known.ts';
 import { violationOf } from '../../support/results.ts';
@@ -50,8 +50,8 @@ it('prefers the narrowest line, so that a wider one does not make it look stale'
 });
 
 it('the scope of findings has all their hits, and no `at` if one of them has none', () => {
-  expect(scopeOf([{ hits: [['db']] }, { hits: [['api', 'db']] }])).toEqual({ at: ['api', 'db'] });
-  expect(scopeOf([{ hits: [['db']] }, { hits: [] }])).toEqual({});
+  expect(knownScopeOf([{ hits: [['db']] }, { hits: [['api', 'db']] }])).toEqual({ at: ['api', 'db'] });
+  expect(knownScopeOf([{ hits: [['db']] }, { hits: [] }])).toEqual({});
 });
 
 it('a finding after a breach has an entry only if the breach is waived', () => {

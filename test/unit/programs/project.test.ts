@@ -1,7 +1,7 @@
 import { chmodSync, realpathSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterEach, expect, it, vi } from 'vitest';
-import { locate } from '../../../src/programs/project.ts';
+import { locateProgram } from '../../../src/programs/project.ts';
 import { programsSchema } from '../../../src/scenario/programs.ts';
 import { isWindows } from '../../support/platform.ts';
 import { temporaryFolder } from '../../support/temporary-folder.ts';
@@ -22,7 +22,7 @@ afterEach(() => void vi.unstubAllEnvs());
 
 it.skipIf(isWindows)('the project of a command holds its files, but not the home folder', () => {
   const home = makeHome();
-  expect(locate(planOf({ exec: '../server', setup: 'store init' }), join(home, 'chat/test'))).toMatchObject({
+  expect(locateProgram(planOf({ exec: '../server', setup: 'store init' }), join(home, 'chat/test'))).toMatchObject({
     sourceRoot: join(home, 'chat'),
     file: '/app/server',
     cwd: '/app/test',

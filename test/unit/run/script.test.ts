@@ -2,7 +2,7 @@ import { describe, expect, it, onTestFinished, vi } from 'vitest';
 import type { ScenarioData } from '../../../src/api/index.ts';
 import { prepareScenario } from '../../../src/api/inputs.ts';
 import { execute } from '../../../src/run/execution.ts';
-import { boundsOf } from '../../../src/run/facts/bounds.ts';
+import { boundsOfRun } from '../../../src/run/facts/bounds.ts';
 import { recordedCaseOf } from '../../../src/run/recorded-case.ts';
 import { runCase } from '../../../src/run/run.ts';
 import { Phase } from '../../../src/run/script/phase.ts';
@@ -56,7 +56,7 @@ describe('a fault with `through`', () => {
     const options = optionsOf(backlog);
     const scripted = execute({ ...options, recordDecisions: true });
     const repeated = execute({ ...options, case: recordedCaseOf(scripted) });
-    expect(boundsOf(repeated).offlineUs).toBe(boundsOf(scripted).offlineUs);
+    expect(boundsOfRun(repeated).offlineUs).toBe(boundsOfRun(scripted).offlineUs);
   });
 
   it('ends at `limits.absence`, and leaves its test inconclusive', () => {

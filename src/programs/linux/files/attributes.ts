@@ -7,7 +7,7 @@ import { CAP_CHOWN, isCapable, ownerOf } from '../kernel/credentials.ts';
 import { fail, orFail } from '../kernel/errno.ts';
 import { array, i64, timespec, timeval } from '../kernel/struct.ts';
 import { idArgument } from '../processes/user-calls.ts';
-import { AT_EMPTY_PATH, lookUp, pathArgument, type ResolvedFile, targetAt, targetOf } from './paths.ts';
+import { AT_EMPTY_PATH, fileOfDescriptor, lookUp, pathArgument, type ResolvedFile, targetAt } from './paths.ts';
 
 const S_ISUID = 0o4000;
 const S_IXGRP = 0o10;
@@ -20,12 +20,12 @@ const extendedAttributeCalls = ['get', 'set', 'list', 'remove'].flatMap((verb) =
 
 export const attributeCalls: CallTable = {
   chmod: (call) => chmod(call, lookUp(call.process, pathArgument(call, 0)), call.int(1)),
-  fchmod: (call) => chmod(call, targetOf(call.process, call.int(0)), call.int(1)),
+  fchmod: (call) => chmod(call, fileOfDescriptor(call.process, call.int(0)), call.int(1)),
   fchmodat: (call) => chmod(call, targetAt(call, 0), call.int(2)),
   fchmodat2: (call) => chmod(call, targetAt(call, call.int(3)), call.int(2)),
   chown: (call) => chown(call, lookUp(call.process, pathArgument(call, 0)), 1),
   lchown: (call) => chown(call, lookUp(call.process, pathArgument(call, 0), false), 1),
-  fchown: (call) => chown(call, targetOf(call.process, call.int(0)), 1),
+  fchown: (call) => chown(call, fileOfDescriptor(call.process, call.int(0)), 1),
   fchownat: (call) => chown(call, targetAt(call, call.int(4)), 2),
   utime,
   utimes: (call) => utimes(call, lookUp(call.process, pathArgument(call, 0)), call.pointer(1)),

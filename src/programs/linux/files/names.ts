@@ -17,13 +17,13 @@ import {
   AT_SYMLINK_NOFOLLOW,
   asDirectory,
   confined,
+  fileOfDescriptor,
   lookUp,
   pathArgument,
   pathAt,
   pathContextOf,
   type ResolvedFile,
   targetAt,
-  targetOf,
 } from './paths.ts';
 
 const AT_REMOVEDIR = 0x200;
@@ -54,7 +54,7 @@ export const nameCalls: CallTable = {
   readlink: (call) => readlink(call, lookUp(call.process, pathArgument(call, 0), false), 1),
   readlinkat: (call) => readlink(call, targetAt(call, AT_SYMLINK_NOFOLLOW | AT_EMPTY_PATH), 2),
   chdir: (call) => chdir(call, lookUp(call.process, pathArgument(call, 0))),
-  fchdir: (call) => chdir(call, targetOf(call.process, call.int(0))),
+  fchdir: (call) => chdir(call, fileOfDescriptor(call.process, call.int(0))),
   chroot,
   getcwd,
   getdents64,

@@ -54,7 +54,7 @@ export function pathContextOf(process: LinuxProcess): PathContext {
 }
 
 /** The file behind a descriptor, or the working directory. */
-export function targetOf(process: LinuxProcess, descriptor: number): ResolvedFile {
+export function fileOfDescriptor(process: LinuxProcess, descriptor: number): ResolvedFile {
   if (descriptor === AT_FDCWD) return pathContextOf(process).cwd;
   const description = descriptorsOf(process).get(descriptor);
   return description instanceof PathDescription ? description.node : description;
@@ -68,7 +68,7 @@ export function asDirectory(target: ResolvedFile): Inode | SyntheticNode {
 export function absolutePath(process: LinuxProcess, path: string, directory = AT_FDCWD): string {
   if (path === '') fail('ENOENT');
   if (path.startsWith('/')) return confined(process, (pathContextOf(process).jail?.path ?? '') + path, false);
-  const start = asDirectory(targetOf(process, directory));
+  const start = asDirectory(fileOfDescriptor(process, directory));
   if (start instanceof Inode && start.metadata.nlink === 0) fail('ENOENT');
   return confined(process, childPath(start.path, path), false);
 }
@@ -97,7 +97,7 @@ export function pathAt(call: Call, index: number): string {
 /** The file that the first two arguments of an `…at` call name. */
 export function targetAt(call: Call, flags: number): ResolvedFile {
   const path = flags & AT_EMPTY_PATH && call.pointer(1) === 0 ? '' : call.string(1);
-  if (path === '' && flags & AT_EMPTY_PATH) return targetOf(call.process, call.int(0));
+  if (path === '' && flags & AT_EMPTY_PATH) return fileOfDescriptor(call.process, call.int(0));
   return lookUp(call.process, absolutePath(call.process, path, call.int(0)), !(flags & AT_SYMLINK_NOFOLLOW));
 }
 
@@ -137,7 +137,7 @@ function findMagicLink(caller: LinuxProcess, path: string, follows: boolean): Re
   const process = match === undefined ? undefined : processAt(caller, path);
   if (process === undefined) return undefined;
   if (descriptor !== undefined && descriptorsOf(process).find(Number(descriptor)) === undefined) fail('ENOENT');
-  const target = targetOf(process, Number(descriptor ?? AT_FDCWD));
+  const target = fileOfDescriptor(process, Number(descriptor ?? AT_FDCWD));
   if (rest !== undefined) return lookUp(caller, asDirectory(target).path + rest, follows);
   if (follows) return target;
   const inodes = caller.kernel.get(AnonymousInodes);

@@ -12,7 +12,7 @@ import { fail, orFail } from '../kernel/errno.ts';
 import { chars, i64, struct, timespec, u32 } from '../kernel/struct.ts';
 import { processor } from '../processor/index.ts';
 import { AnonymousInodes } from './anonymous-inodes.ts';
-import { lookUp, pathArgument, type ResolvedFile, targetAt, targetOf } from './paths.ts';
+import { fileOfDescriptor, lookUp, pathArgument, type ResolvedFile, targetAt } from './paths.ts';
 import { emptyStatus } from './synthetic.ts';
 
 const X_OK = 1;
@@ -70,11 +70,11 @@ const statfsStruct = struct({
 export const statusCalls: CallTable = {
   stat: (call) => stat(call, lookUp(call.process, pathArgument(call, 0)), call.pointer(1)),
   lstat: (call) => stat(call, lookUp(call.process, pathArgument(call, 0), false), call.pointer(1)),
-  fstat: (call) => stat(call, targetOf(call.process, call.int(0)), call.pointer(1)),
+  fstat: (call) => stat(call, fileOfDescriptor(call.process, call.int(0)), call.pointer(1)),
   newfstatat: (call) => stat(call, targetAt(call, call.int(3)), call.pointer(2)),
   statx,
   statfs: (call) => statfs(call, lookUp(call.process, pathArgument(call, 0))),
-  fstatfs: (call) => statfs(call, targetOf(call.process, call.int(0))),
+  fstatfs: (call) => statfs(call, fileOfDescriptor(call.process, call.int(0))),
   access: (call) => access(call, lookUp(call.process, pathArgument(call, 0)), call.int(1)),
   faccessat: (call) => access(call, targetAt(call, 0), call.int(2)),
   faccessat2: (call) => access(call, targetAt(call, call.int(3)), call.int(2)),

@@ -11,7 +11,7 @@ import type { Call, Result } from '../kernel/call.ts';
 import { CallFailure, errorName } from '../kernel/errno.ts';
 import type { ExitStatus, Kernel, LinuxProcess, Subsystem } from '../kernel/kernel.ts';
 import { SIGKILL } from '../tracer/ptrace.ts';
-import { environmentOf, execute } from './exec.ts';
+import { environmentOf, executeProgram } from './exec.ts';
 import { exitOf } from './exit.ts';
 import { ProcessTree } from './process-tree.ts';
 
@@ -68,7 +68,12 @@ function executeFromPath(call: Call, words: readonly string[], env: CommandEvent
   const { processSpec } = call.kernel;
   try {
     const path = findOnPath(call.process, defined(words[0], 'the command'), processSpec.env.PATH);
-    const result = execute(call, path, words, environmentOf({ ...processSpec, env: { ...processSpec.env, ...env } }));
+    const result = executeProgram(
+      call,
+      path,
+      words,
+      environmentOf({ ...processSpec, env: { ...processSpec.env, ...env } }),
+    );
     return result < 0 ? errorName(result) : undefined;
   } catch (failure) {
     if (failure instanceof CallFailure) return failure.errno;

@@ -24,7 +24,12 @@ type ExecStrings = readonly (string | number)[];
 
 export const execCalls: CallTable = {
   execve: (call) =>
-    execute(call, call.string(0), pointersAt(call.memory, call.pointer(1)), pointersAt(call.memory, call.pointer(2))),
+    executeProgram(
+      call,
+      call.string(0),
+      pointersAt(call.memory, call.pointer(1)),
+      pointersAt(call.memory, call.pointer(2)),
+    ),
   // fexecve(3) falls back to /proc/self/fd.
   execveat: 'ENOSYS',
 };
@@ -46,7 +51,7 @@ export function startProgram(call: Call): Result {
     );
   try {
     const path = findOnPath(call.process, file, call.kernel.processSpec.env.PATH);
-    const result = execute(call, path, [file, ...args], environmentOf(call.kernel.processSpec));
+    const result = executeProgram(call, path, [file, ...args], environmentOf(call.kernel.processSpec));
     if (result < 0) throw failure(errorName(result));
     return result;
   } catch (error) {
@@ -68,7 +73,7 @@ export function environmentOf({ env }: ProcessSpec): readonly string[] {
   );
 }
 
-export function execute(call: Call, path: string, givenArgs: ExecStrings, env: ExecStrings): Result {
+export function executeProgram(call: Call, path: string, givenArgs: ExecStrings, env: ExecStrings): Result {
   const { kernel, process, thread, memory } = call;
   const { file, firstArgs } = findExecutable(process, path);
   const args = firstArgs.length === 0 ? givenArgs : [...firstArgs, ...givenArgs.slice(1)];

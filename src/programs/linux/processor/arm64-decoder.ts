@@ -6,7 +6,7 @@ export const instructionBytes = 4;
 export const zeroRegister = 31;
 
 /** 0, which is undefined, if the address of `bytes` was bad. */
-export function wordOf(bytes: Buffer): number {
+export function instructionWordOf(bytes: Buffer): number {
   return bytes.length < instructionBytes ? 0 : bytes.readUInt32LE(0);
 }
 
@@ -33,7 +33,7 @@ const isCompareAndSwap = (word: number) => matches(word, 0x3f20_0000, 0x0820_000
 const isAtomicOperation = (word: number) => matches(word, 0x3f20_0c00, 0x3820_0000) && field(word, 12, 4) <= 8;
 
 export function instructionKind(bytes: Buffer): InstructionKind {
-  const word = wordOf(bytes);
+  const word = instructionWordOf(bytes);
   if (isLoadExclusive(word) || isCompareAndSwap(word) || isAtomicOperation(word)) return 'atomic';
   if (matches(word, 0xffe0_001f, 0xd420_0000)) return 'breakpoint';
   return matches(word, 0xffe0_001f, 0xd400_0001) ? 'systemCall' : 'other';
@@ -50,7 +50,7 @@ export function baseOf(word: number, values: Buffer, offset = 0n): number {
 
 /** A store counts as a read, and some sizes are too large. Both can only prevent the proof of a cycle. */
 export function effectsOf(bytes: Buffer, address: number): Effects {
-  const word = wordOf(bytes);
+  const word = instructionWordOf(bytes);
   const isLoadOrStore = matches(word, 0x0a00_0000, 0x0800_0000);
   return {
     operands: isLoadOrStore ? [{ ...operandOf(word, address), isRead: true }] : [],

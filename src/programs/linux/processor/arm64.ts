@@ -3,7 +3,7 @@ import { existsSync, readFileSync } from 'node:fs';
 import { defined } from '../../../base/assert.ts';
 import { CallFailure } from '../kernel/errno.ts';
 import { array, chars, encode, i32, i64, struct, timespec, u32, u64 } from '../kernel/struct.ts';
-import { addressOf, libc } from '../tracer/libc.ts';
+import { libc, pointerTo } from '../tracer/libc.ts';
 import { PTRACE, request, SIGILL, SIGSEGV, SIGTRAP } from '../tracer/ptrace.ts';
 import {
   baseOf,
@@ -11,11 +11,11 @@ import {
   field,
   instructionBytes,
   instructionKind,
+  instructionWordOf,
   isLoadExclusive,
   isStoreExclusive,
   matches,
   registerValue,
-  wordOf,
   zeroRegister,
 } from './arm64-decoder.ts';
 import {
@@ -205,7 +205,7 @@ export const arm64: Processor = {
     request(PTRACE.GETREGSET, realTid, NT_PRSTATUS, iovecOf(address, registers.size)),
   writeRegisters(realTid, address, isInCall) {
     request(PTRACE.SETREGSET, realTid, NT_PRSTATUS, iovecOf(address, registers.size));
-    if (isInCall) request(PTRACE.SETREGSET, realTid, NT_ARM_SYSTEM_CALL, iovecOf(addressOf(noCall), noCall.length));
+    if (isInCall) request(PTRACE.SETREGSET, realTid, NT_ARM_SYSTEM_CALL, iovecOf(pointerTo(noCall), noCall.length));
   },
   cleanRegisters(values) {
     u32.encodeInto(values, registers.flags, u32.decode(values, registers.flags) & ~stepFlag);
@@ -214,7 +214,7 @@ export const arm64: Processor = {
   // The kernel prepares the restart before it stops the thread.
   mayRestartCall: () => false,
   readVectorRegisters(realTid) {
-    request(PTRACE.GETREGSET, realTid, NT_PRFPREG, iovecOf(addressOf(vectorRegisters), vectorRegisters.length));
+    request(PTRACE.GETREGSET, realTid, NT_PRFPREG, iovecOf(pointerTo(vectorRegisters), vectorRegisters.length));
     return vectorRegisters;
   },
 
@@ -235,7 +235,7 @@ export const arm64: Processor = {
       address: address ?? 0,
       control: breakpointControl | Number(address !== undefined),
     });
-    libc().ptraceBytes(PTRACE.SETREGSET, realTid, NT_ARM_HW_BREAK, iovecOf(addressOf(debugRegisters), debugState.size));
+    libc().ptraceBytes(PTRACE.SETREGSET, realTid, NT_ARM_HW_BREAK, iovecOf(pointerTo(debugRegisters), debugState.size));
   },
   effectsOf,
   stateOf: (values) => values.toString('latin1'),
@@ -332,7 +332,7 @@ function storeExclusive(tracee: ProcessorTracee, word: number): boolean {
 }
 
 function wordAt({ memory }: ProcessorTracee, address: number): number {
-  return wordOf(memory.peek(address, instructionBytes));
+  return instructionWordOf(memory.peek(address, instructionBytes));
 }
 
 function setRegister(tracee: ProcessorTracee, register: number, value: number): void {

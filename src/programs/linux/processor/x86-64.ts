@@ -1,6 +1,6 @@
 /** Linux on x86-64. */
 import { array, chars, encode, i32, i64, struct, timespec, u16, u32, u64 } from '../kernel/struct.ts';
-import { addressOf, libc } from '../tracer/libc.ts';
+import { libc, pointerTo } from '../tracer/libc.ts';
 import { PTRACE, request, SIGTRAP } from '../tracer/ptrace.ts';
 import {
   clockReadNs,
@@ -169,7 +169,7 @@ export const x86_64: Processor = {
   },
   mayRestartCall: (values) => i64.decode(values, registers.currentCall) !== noCall,
   readVectorRegisters(realTid) {
-    const iovec = encode(array(i64, 2), [addressOf(vectorRegisters), vectorRegisters.length]);
+    const iovec = encode(array(i64, 2), [pointerTo(vectorRegisters), vectorRegisters.length]);
     request(PTRACE.GETREGSET, realTid, NT_X86_XSTATE, iovec);
     return vectorRegisters.fill(0, vectorHeader.start, vectorHeader.end);
   },

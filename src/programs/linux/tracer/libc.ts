@@ -58,7 +58,7 @@ export function libc(): ReturnType<typeof load> {
 }
 
 /** Passing a number is faster than passing a buffer. The caller must keep `bytes` alive. */
-export function addressOf(bytes: ArrayBufferView): number {
+export function pointerTo(bytes: ArrayBufferView): number {
   return Number(libc().koffi.address(bytes));
 }
 

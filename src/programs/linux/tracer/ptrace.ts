@@ -1,7 +1,7 @@
 /** Requests and stops of ptrace(2), and waiting for the threads of one sandbox. */
 import { defined } from '../../../base/assert.ts';
 import { ProgramViolation } from '../kernel/errno.ts';
-import { addressOf, lastError, libc } from './libc.ts';
+import { lastError, libc, pointerTo } from './libc.ts';
 
 export const PTRACE = {
   POKETEXT: 4,
@@ -75,7 +75,7 @@ export class TracedGroup {
   readonly id: number;
   /** New threads that stopped while the tracer waited for another thread. */
   readonly #stoppedEarly = new Set<number>();
-  readonly #statusAddress = addressOf(status);
+  readonly #statusAddress = pointerTo(status);
 
   constructor(id: number) {
     this.id = id;

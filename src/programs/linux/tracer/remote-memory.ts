@@ -2,7 +2,7 @@
 import { fail } from '../kernel/errno.ts';
 import { MAX_RW_COUNT, ProcessMemory } from '../kernel/memory.ts';
 import type { CType } from '../kernel/struct.ts';
-import { addressOf, libc } from './libc.ts';
+import { libc, pointerTo } from './libc.ts';
 
 const chunkBytes = 2 ** 18;
 const shortStringBytes = 256;
@@ -88,7 +88,7 @@ export class RemoteMemory extends ProcessMemory {
   }
 
   #copyPart(copy: Copy, address: number, length: number): number {
-    transferAddress ??= addressOf(transfer);
+    transferAddress ??= pointerTo(transfer);
     setVector(layout.local, transferAddress + layout.data, length);
     setVector(layout.remote, address, length);
     return copy(this.realTid, transferAddress + layout.local, 1, transferAddress + layout.remote, 1, 0);

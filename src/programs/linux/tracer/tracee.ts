@@ -8,7 +8,7 @@ import { encode, i32, i64, u64 } from '../kernel/struct.ts';
 import { processor } from '../processor/index.ts';
 import type { InstructionKind } from '../processor/processor.ts';
 import { pinToTracerCpu } from './affinity.ts';
-import { addressOf, libc } from './libc.ts';
+import { libc, pointerTo } from './libc.ts';
 import { killedFromOutside, PTRACE, request, SIGKILL, SIGSTOP, SIGTRAP, stops, type TracedGroup } from './ptrace.ts';
 import { RemoteMemory } from './remote-memory.ts';
 import { injection, type SharedPages } from './shared-pages.ts';
@@ -50,7 +50,7 @@ export class Tracee {
   /** Before the instruction at this address, `run` and `singleStep` return `stops.target`. */
   target: number | undefined;
   readonly #context: TraceContext;
-  readonly #registersAddress = addressOf(this.registers);
+  readonly #registersAddress = pointerTo(this.registers);
   /** Whether the real thread is still stopped at the entry of that call. */
   #isAtCall = false;
   /** Whether the real thread is stopped within any system call, also an injected one. */
@@ -279,7 +279,7 @@ export class Tracee {
     i64.encodeInto(injected, registers.nextCall, number);
     for (const [index, value] of values.entries())
       u64.encodeInto(injected, defined(registers.arguments[index], 'the register of an argument'), BigInt(value));
-    processor.writeRegisters(this.realTid, addressOf(injected), this.#isInCall);
+    processor.writeRegisters(this.realTid, pointerTo(injected), this.#isInCall);
   }
 
   #onExec(): number {
@@ -297,7 +297,7 @@ export class Tracee {
 
   /** The real registers, without a change of the copy. */
   #peekRegisters(): Buffer {
-    processor.readRegisters(this.realTid, addressOf(stopped));
+    processor.readRegisters(this.realTid, pointerTo(stopped));
     return stopped;
   }
 

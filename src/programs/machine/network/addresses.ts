@@ -37,7 +37,7 @@ export function unmapIpv4(address: string): string {
 }
 
 /** Whether a socket that is bound to `bound` gets connections to `address`. Neither is IPv4-mapped. */
-export function covers(bound: string, address: string, ipv6Only = false): boolean {
+export function acceptsAddress(bound: string, address: string, ipv6Only = false): boolean {
   if (bound === '::') return isIpv6(address) || !ipv6Only;
   return bound === address || (bound === '0.0.0.0' && !isIpv6(address));
 }

@@ -1,7 +1,7 @@
 /** The addresses that the sockets of one machine are bound to: ports as in ip(7), and paths as in unix(7). */
 import { getOrCreate } from '../../../base/maps.ts';
 import { type FailedCall, isFailure } from '../failure.ts';
-import { covers, isLoopback, isWildcard, unmapIpv4 } from './addresses.ts';
+import { acceptsAddress, isLoopback, isWildcard, unmapIpv4 } from './addresses.ts';
 import type { InetAddress, SocketAddress } from './calls.ts';
 import { PortIndex } from './port-index.ts';
 import type { MachineSocket } from './socket.ts';
@@ -62,7 +62,8 @@ export class Bindings {
     return this.#listenersOn(port).some(
       ([other, bound]) =>
         !(options.reusePort && other.options.reusePort) &&
-        (covers(bound.address, address, other.options.ipv6Only) || covers(address, bound.address, options.ipv6Only)),
+        (acceptsAddress(bound.address, address, other.options.ipv6Only) ||
+          acceptsAddress(address, bound.address, options.ipv6Only)),
     );
   }
 
@@ -77,7 +78,7 @@ export class Bindings {
 
   listenerAt({ address, port }: InetAddress): MachineSocket | undefined {
     return this.#listenersOn(port).find(([{ options }, bound]) =>
-      covers(bound.address, address, options.ipv6Only),
+      acceptsAddress(bound.address, address, options.ipv6Only),
     )?.[0];
   }
 

@@ -1,7 +1,7 @@
 /** The state of one UDP socket: its addresses, its receive buffer and its pending error. No address is IPv4-mapped. */
 import type { NodeId } from '../../../contract/index.ts';
 import type { FailedCall } from '../failure.ts';
-import { covers, mapIpv4 } from './addresses.ts';
+import { acceptsAddress, mapIpv4 } from './addresses.ts';
 import type { Datagram, InetAddress, InetFamily, SocketId, UdpOptions } from './calls.ts';
 
 /** `net.core.rmem_default` */
@@ -35,7 +35,7 @@ export class MachineUdpSocket {
   }
 
   isBoundTo({ address, port }: InetAddress): boolean {
-    return port !== 0 && this.local.port === port && covers(this.local.address, address, this.options.ipv6Only);
+    return port !== 0 && this.local.port === port && acceptsAddress(this.local.address, address, this.options.ipv6Only);
   }
 
   isConnectedTo({ address, port }: InetAddress): boolean {

@@ -1,7 +1,7 @@
 /** The selected event, with its whole payload. */
 import { useLayoutEffect, useRef } from 'preact/hooks';
 import { formatTime, type Row } from '../diagram-data.ts';
-import { patternOf, type RowSelection } from './selection.ts';
+import { queryPatternOf, type RowSelection } from './selection.ts';
 
 export function EventDetails({
   diagram: { rows, nodes },
@@ -13,7 +13,7 @@ export function EventDetails({
   const other = rows[counterpart ?? -1];
   const content = payload ?? other?.payload ?? label;
   const text = content === label ? label : `${label}\n\n${content}`;
-  const start = query === '' ? -1 : text.search(patternOf(query));
+  const start = query === '' ? -1 : text.search(queryPatternOf(query));
   const end = start + query.length;
   const box = useRef<HTMLPreElement>(null);
   useLayoutEffect(

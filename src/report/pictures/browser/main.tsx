@@ -1,7 +1,7 @@
 /** The script of an HTML report. It starts the viewer of a finding when the reader opens that finding's page. */
 import { render } from 'preact';
 import type { DiagramData } from '../diagram-data.ts';
-import { unpack } from './unpack.ts';
+import { unpackData } from './unpack.ts';
 import { Viewer } from './viewer.tsx';
 
 let current: HTMLElement | undefined;
@@ -12,7 +12,7 @@ async function showViewer(): Promise<void> {
   const box = page?.querySelector<HTMLElement>('.viewer') ?? undefined;
   current = box;
   if (box === undefined) return;
-  const diagram = await unpack<DiagramData>(box.dataset.diagram ?? '');
+  const diagram = await unpackData<DiagramData>(box.dataset.diagram ?? '');
   const items = Array.from(page?.querySelectorAll<HTMLElement>('.block :is(.steps li, .conflict tbody)') ?? []);
   if (current === box) render(<Viewer diagram={diagram} items={items} />, box);
 }

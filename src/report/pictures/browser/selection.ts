@@ -37,14 +37,14 @@ export function isInDiagram(row: Row, { level, message, node }: Filter): boolean
 /** Returns the indices of the rows that match the query, including rows that the filter hides. */
 export function matchesOf(diagram: DiagramData, query: string): readonly number[] {
   if (query === '') return [];
-  const pattern = patternOf(query);
+  const pattern = queryPatternOf(query);
   const timeline = new Map(diagram.timeline.map(({ row, actor, text }) => [row, `${actor} ${text}`]));
   return indicesOf(diagram, ({ label, payload }, index) =>
     [label, payload, timeline.get(index)].some((text = '') => pattern.test(text)),
   );
 }
 
-export function patternOf(query: string): RegExp {
+export function queryPatternOf(query: string): RegExp {
   return new RegExp(query.replace(/[^\w\s]/g, '\\$&'), 'i');
 }
 

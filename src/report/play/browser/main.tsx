@@ -5,7 +5,7 @@ import '../jitless.ts';
 import { render } from 'preact';
 import { useLayoutEffect, useState } from 'preact/hooks';
 import { itemAt } from '../../../base/lists.ts';
-import { unpack } from '../../pictures/browser/unpack.ts';
+import { unpackData } from '../../pictures/browser/unpack.ts';
 import { type Action, fragmentOf, maxActions, readFragment } from '../actions.ts';
 import { decodeInfinity, type MenuEntry, type PageData } from '../scene.ts';
 import { Player } from './player.tsx';
@@ -82,6 +82,6 @@ function Page({ data }: { readonly data: PageData }) {
   );
 }
 
-void unpack<PageData>(document.body.dataset.page ?? '', decodeInfinity).then((data) => {
+void unpackData<PageData>(document.body.dataset.page ?? '', decodeInfinity).then((data) => {
   render(<Page data={data} />, document.body.appendChild(document.createElement('main')));
 });

@@ -7,7 +7,7 @@
 import { assert } from '../../../base/assert.ts';
 import { excludes } from '../../../judge/entry.ts';
 import type { Finding } from '../../../judge/index.ts';
-import { scopeOf } from '../../../judge/known.ts';
+import { knownScopeOf } from '../../../judge/known.ts';
 import type { Case } from '../../../scenario/index.ts';
 import type { PreparedScenario } from '../../load/prepare.ts';
 import { type Failure, failureOfRun } from '../failure.ts';
@@ -22,7 +22,7 @@ export function withFewerTests(
 ): { readonly run: FailingRun; readonly failure: Failure } | undefined {
   // The file forgets the shared run, so the line that `tutti accept` writes for this run must accept that one too.
   const failsInSameTest = (_: RecordedRun, finding: Finding) =>
-    finding.test === violation.test && !excludes(scopeOf([finding]), violation);
+    finding.test === violation.test && !excludes(knownScopeOf([finding]), violation);
   for (const tests of selectionsOf(given.tests, violation.test)) {
     const shorter = { ...given, tests };
     assert(isSimpler(prepared, shorter, given), 'a case with fewer tests is simpler');

@@ -78,7 +78,7 @@ const minFailoverUs = 20_000;
 const maxTimerUs = 5_000_000;
 
 /** @throws SetupError if the protocol rejects the cluster. */
-export function measureProfile(input: ChaosInput, cluster: Case): ProtocolProfile {
+export function measureProtocolProfile(input: ChaosInput, cluster: Case): ProtocolProfile {
   const { code: protocol, onProgress } = input;
   const scenario = scenarioOfRun({ system: input, case: cluster });
   // If the protocol elects leaders, keep the crashed leader down long enough to force a failover. After a quick restart

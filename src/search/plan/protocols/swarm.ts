@@ -114,7 +114,7 @@ export function drawSwarmConfig(
     if (feature === 'rot' && scenario.model.damaged === 0) return false;
     if (feature === 'lost-nodes' && isPeerToPeer && scenario.model.lost === 0) return false;
     if (feature === 'commands')
-      return commandGroupsOf(protocol.commands).some((owner) => commandsOf(protocol, owner).length > 0);
+      return commandGroupsOf(protocol.commands).some((owner) => independentCommandsOf(protocol, owner).length > 0);
     return (faults?.some(allows) ?? true) && (observes === undefined || protocol.observes?.includes(observes) === true);
   };
   const possibleSets = sets.filter(([first]) => isPossible(first));
@@ -142,7 +142,7 @@ function drawFeatures(
 /** Draws one or two commands. Those with arguments are preferred, because they can conflict. */
 function drawCommands(random: RandomStream, protocol: SystemUnderTest): readonly CommandSpec[] {
   const weighted = commandGroupsOf(protocol.commands).flatMap((owner) =>
-    commandsOf(protocol, owner).map((spec) => {
+    independentCommandsOf(protocol, owner).map((spec) => {
       const mayConflict = spec.arguments !== undefined && spec.followedBy === undefined;
       return [mayConflict ? 5 : 1, spec] as const;
     }),
@@ -151,7 +151,7 @@ function drawCommands(random: RandomStream, protocol: SystemUnderTest): readonly
 }
 
 /** The commands that may be given at any time, without those that only follow another command. */
-export function commandsOf({ commands }: SystemUnderTest, group: string): readonly CommandSpec[] {
+export function independentCommandsOf({ commands }: SystemUnderTest, group: string): readonly CommandSpec[] {
   const specs = (commands?.[group] ?? []).filter((spec) => typeof spec !== 'string');
   return specs.filter(({ name }) => specs.every(({ followedBy }) => followedBy !== name));
 }

@@ -12,7 +12,7 @@ import type { RandomStream } from '../../../simulator/random/index.ts';
 import { type DrawnSection, rangeUs } from '../drawn.ts';
 import type { ChaosInput } from '../input.ts';
 import type { ProtocolProfile } from './profile.ts';
-import { commandsOf, type SwarmConfig } from './swarm.ts';
+import { independentCommandsOf, type SwarmConfig } from './swarm.ts';
 
 /** Limits the workload to about this many simulator events, so a protocol with many heartbeats gets a shorter run. */
 const maxProfiledEvents = 4_000;
@@ -80,7 +80,7 @@ export function drawOperations(
   for (const group of commandGroupsOf(profile.protocol.commands)) {
     const nodes = profile.nodes.filter((node) => groupOf(node) === group);
     const specs = (protocol.commands?.[group] ?? []).filter((spec) => typeof spec !== 'string');
-    for (const spec of nodes.length === 0 ? [] : commandsOf(protocol, group)) {
+    for (const spec of nodes.length === 0 ? [] : independentCommandsOf(protocol, group)) {
       const next = specs.find(({ name }) => name === spec.followedBy);
       for (let left = drawCount(random.fork(`${group} ${spec.name}`), spec, swarm); left > 0; left--) {
         const own = random.fork(`${group} ${spec.name} ${left}`);
@@ -107,7 +107,7 @@ const drawsPerCommand = 6;
 export function drawAdversaryCommands(random: RandomStream, profile: ProtocolProfile): readonly Command[] {
   const commands: Command[] = [];
   for (const group of commandGroupsOf(profile.protocol.commands)) {
-    const specs = commandsOf(profile.protocol, group).filter(({ followedBy }) => followedBy === undefined);
+    const specs = independentCommandsOf(profile.protocol, group).filter(({ followedBy }) => followedBy === undefined);
     const draws = specs.flatMap((spec) => Array<CommandSpec>(spec.arguments ? drawsPerCommand : 1).fill(spec));
     for (const node of profile.nodes.filter((each) => groupOf(each) === group).slice(0, maxCommandedNodes)) {
       for (const [nth, spec] of draws.entries()) {

@@ -5,7 +5,7 @@ import { type Case, caseOf, type Scenario } from '../../../scenario/index.ts';
 import { type Drawn, roundedUs, withDrawn } from '../drawn.ts';
 import { type ChaosInput, scenarioIfFitting } from '../input.ts';
 import { machinesOf } from '../model.ts';
-import { measureProfile, type ProtocolProfile } from './profile.ts';
+import { measureProtocolProfile, type ProtocolProfile } from './profile.ts';
 
 export interface ProfiledCluster {
   readonly case: Case;
@@ -23,7 +23,7 @@ export function tryCluster(sized: Case, latencies: Drawn, input: ChaosInput): Pr
 /** The cluster that the user has written. @throws SetupError if it does not fit the protocol. */
 export function statedCluster(input: ChaosInput): ProfiledCluster {
   const stated = caseOf(input.scenario);
-  return profiled(stated, input) ?? { case: stated, profile: measureProfile(input, stated) };
+  return profiled(stated, input) ?? { case: stated, profile: measureProtocolProfile(input, stated) };
 }
 
 /** A scenario that fixes its topology and settings yields few different clusters, so their profiles are cached. */
@@ -35,7 +35,7 @@ function profiled(given: Case, input: ChaosInput): ProfiledCluster | undefined {
   const key = JSON.stringify([given.topology, given.settings, given.network, given.disk]);
   if (known.has(key)) return known.get(key);
   if (scenarioIfFitting(input, given) === undefined) return undefined;
-  const cluster = { case: given, profile: measureProfile(input, given) };
+  const cluster = { case: given, profile: measureProtocolProfile(input, given) };
   if (known.size < maxKnownClusters) known.set(key, cluster);
   return cluster;
 }

@@ -1,7 +1,7 @@
 import { symlinkSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
-import { kindOf, readCompleteLines, readLines, readText } from '../../../../src/base/files/read.ts';
+import { kindOfPath, readCompleteLines, readLines, readText } from '../../../../src/base/files/read.ts';
 import { inputLimits } from '../../../../src/base/limits.ts';
 import { isWindows } from '../../../support/platform.ts';
 import { temporaryFolder } from '../../../support/temporary-folder.ts';
@@ -59,7 +59,7 @@ describe('a file that cannot be read', () => {
 it.skipIf(isWindows)('tells files, folders and missing ones apart', () => {
   const folder = temporaryFolder({ file: '' });
   symlinkSync('nowhere', join(folder, 'broken'));
-  expect(['file', '.', 'none', 'broken'].map((name) => kindOf(join(folder, name)))).toEqual([
+  expect(['file', '.', 'none', 'broken'].map((name) => kindOfPath(join(folder, name)))).toEqual([
     'file',
     'folder',
     'missing',

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
-import { isGone, isSettled } from '../../../../src/clients/browser/acknowledgements.ts';
-import { mistakeIn } from '../../../../src/clients/browser/definition.ts';
+import { isGone, showsSettled } from '../../../../src/clients/browser/acknowledgements.ts';
+import { mistakeInPage } from '../../../../src/clients/browser/definition.ts';
 import { joinWindow } from '../../../../src/clients/browser/scrollback.ts';
 import { SentTexts } from '../../../../src/programs/machine/sent-texts.ts';
 
@@ -62,7 +62,7 @@ describe('a rendered text', () => {
 
 describe('an acknowledgement', () => {
   it('needs the version without the mark', () => {
-    const isEdited = isSettled('c1-1 c1-edit-1');
+    const isEdited = showsSettled('c1-1 c1-edit-1');
     expect(isEdited([{ text: 'c1-1 dolce', pending: false }])).toBe(false);
     expect(isEdited([{ text: 'c1-1 c1-edit-1', pending: true }])).toBe(false);
     expect(isEdited([{ text: 'c1-1 c1-edit-1', pending: false }])).toBe(true);
@@ -119,6 +119,6 @@ describe('the definition of a page', () => {
     [{ older: true }, /^with true as `older`; pass a function or false$/],
     [{ receive() {} }, /^with the unknown key `receive`/],
   ])('is checked: %o', (change, mistake) => {
-    expect(mistakeIn({ ...valid, ...change } as never)).toEqual(mistake && expect.stringMatching(mistake));
+    expect(mistakeInPage({ ...valid, ...change } as never)).toEqual(mistake && expect.stringMatching(mistake));
   });
 });

@@ -3,7 +3,7 @@ import { prepareScenario } from '../../../../src/api/inputs.ts';
 import { promptUs } from '../../../../src/explain/trace/transfer-text.ts';
 import { blockOf } from '../../../../src/report/block.ts';
 import { layOutArrows } from '../../../../src/report/pictures/arrows.ts';
-import { payloadOf } from '../../../../src/report/pictures/payloads.ts';
+import { payloadTextOf } from '../../../../src/report/pictures/payloads.ts';
 import { recordDiagram } from '../../../../src/report/pictures/record.ts';
 import { forgetfulServer, inlineScenario } from '../../../support/inline-scenario.ts';
 import { statedOptions } from '../../../support/run-options.ts';
@@ -136,11 +136,11 @@ it.each([
   [Buffer.from('\nПривет'), '\nПривет'],
   [{ bytes: Buffer.from('a'), count: 1n }, '{\n  "bytes": "a",\n  "count": "1"\n}'],
 ])('a payload loses no byte (%#)', (content, text) => {
-  expect(payloadOf(content)).toBe(text);
+  expect(payloadTextOf(content)).toBe(text);
 });
 
 it('a payload is unmasked only on a WebSocket', () => {
   const frame = Buffer.from('\x81\x82\x01\x01\x01\x01ih', 'latin1');
-  expect(payloadOf(frame, true)).toContain('\nhi\n');
-  expect(payloadOf(frame)).toBe('\\x81\\x82\\x01\\x01\\x01\\x01ih');
+  expect(payloadTextOf(frame, true)).toContain('\nhi\n');
+  expect(payloadTextOf(frame)).toBe('\\x81\\x82\\x01\\x01\\x01\\x01ih');
 });

@@ -1,7 +1,7 @@
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
-import { eventCount, type Failure, failureOf, firstDifference } from '../../../../src/search/failures/failure.ts';
+import { divergenceWindowOf, eventCount, type Failure, failureOf } from '../../../../src/search/failures/failure.ts';
 import { failureFileName, fileStemOf } from '../../../../src/search/failures/file-names.ts';
 import { failureText, readFailure } from '../../../../src/search/failures/file-text.ts';
 import { failing, failureOfSeed, forgets, preparedOf, twoPeople } from '../../../support/failures.ts';
@@ -59,8 +59,8 @@ describe('a failure', () => {
     const { checkpoints: other } = failing(forgets, '2').failure;
     if (checkpoints === undefined || other === undefined) throw new Error('both have checkpoints');
     expect([checkpoints.every, eventCount(checkpoints)]).toEqual([1, events]);
-    expect(firstDifference(checkpoints, checkpoints)).toBeUndefined();
-    const divergence = firstDifference(checkpoints, other);
+    expect(divergenceWindowOf(checkpoints, checkpoints)).toBeUndefined();
+    const divergence = divergenceWindowOf(checkpoints, other);
     expect(divergence?.by).toBe((divergence?.after ?? 0) + 1);
   });
 });

@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { expect, it } from 'vitest';
 import { loadScenario } from '../../../../src/api/index.ts';
 import { translate } from '../../../../src/scenario/compose/translate.ts';
-import { sourceOf } from '../../../../src/search/failures/failure.ts';
+import { runSourceOf } from '../../../../src/search/failures/failure.ts';
 import { recordedPartsOf } from '../../../../src/search/failures/migration.ts';
 import { credentialFinder, withMaskedErrors } from '../../../../src/search/load/credentials.ts';
 import { maskedSettingsOf, partHashesOf } from '../../../../src/search/load/system-parts.ts';
@@ -154,7 +154,7 @@ it('claims no edit for a hash of format 9, whose reader of .env missed a credent
   const recorded = partHashesOf(projectWith({}).load());
   const prepared = projectWith({ '.env': 'PASSWORD: twelve-chars' }).load();
   expect(partHashesOf(prepared)).not.toEqual(recorded);
-  const source = { ...sourceOf(prepared, ''), format: 9, parts: recorded };
+  const source = { ...runSourceOf(prepared, ''), format: 9, parts: recorded };
   expect(recordedPartsOf(source, prepared)).toEqual(partHashesOf(prepared));
 });
 

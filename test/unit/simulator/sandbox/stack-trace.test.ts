@@ -4,8 +4,8 @@ import {
   callSite,
   describeThrown,
   displayPath,
+  errorOriginOf,
   isCalledByUser,
-  originOf,
   translatePositions,
 } from '../../../../src/simulator/sandbox/stack-trace.ts';
 
@@ -147,5 +147,5 @@ it.each([
   ['main.(*Store).save', 'save'],
   ['Socket.<anonymous>', undefined],
 ])('the origin of an error in %s has no class and no folder', (functionName, name) => {
-  expect(originOf({ file: '/app/src/log.js', functionName })).toEqual({ function: name, file: 'log.js' });
+  expect(errorOriginOf({ file: '/app/src/log.js', functionName })).toEqual({ function: name, file: 'log.js' });
 });

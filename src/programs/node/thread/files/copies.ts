@@ -4,7 +4,7 @@ import { isFailure } from '../../../machine/failure.ts';
 import { addName, mkdir, remove, scandir } from './directories.ts';
 import { withCode } from './formats.ts';
 import { readlink, setAttributes } from './metadata.ts';
-import { absolute, kindOf, statusOf } from './paths.ts';
+import { absolute, fileKindOf, statusOf } from './paths.ts';
 import { copyFile } from './transfers.ts';
 import { decodePath, type FsCoroutine, type FsPath, orThrow } from './work.ts';
 
@@ -40,7 +40,7 @@ function* checkPaths(from: string, to: string, followsLinks: boolean, isRecursiv
 }
 
 function* replaceFile(from: FsPath, to: FsPath, copyFileFlags: number, keepsTimes: boolean): FsCoroutine {
-  if (kindOf(to, false) !== undefined) yield* remove('unlink', to);
+  if (fileKindOf(to, false) !== undefined) yield* remove('unlink', to);
   yield* copyFile(from, to, copyFileFlags);
   const { atimeUs, mtimeUs } = orThrow(statusOf(from, true), 'stat', from);
   if (keepsTimes) yield* setAttributes('utime', to, { atimeUs, mtimeUs });
@@ -48,7 +48,7 @@ function* replaceFile(from: FsPath, to: FsPath, copyFileFlags: number, keepsTime
 
 function* copyLink(from: string, to: string, keepsLinkText: boolean): FsCoroutine {
   const target = keepsLinkText ? readlink(from) : posix.resolve(absolute(from), '..', readlink(from));
-  if (kindOf(to, false) === 'symlink') yield* remove('unlink', to);
+  if (fileKindOf(to, false) === 'symlink') yield* remove('unlink', to);
   yield* addName('symlink', target, to);
 }
 
@@ -58,10 +58,10 @@ export function* copyDirectory(fromDirectory: FsPath, toDirectory: FsPath, ...op
   for (const { name } of scandir(fromDirectory)) {
     const from = `${decodePath(fromDirectory)}/${name}`;
     const to = `${decodePath(toDirectory)}/${name}`;
-    const kind = kindOf(from, followsLinks);
+    const kind = fileKindOf(from, followsLinks);
     if (kind === 'directory') yield* copyDirectory(from, to, ...options);
     else if (kind === 'symlink') yield* copyLink(from, to, keepsLinkText);
-    else if (overwrites || kindOf(to, false) === undefined) yield* replaceFile(from, to, 0, keepsTimes);
+    else if (overwrites || fileKindOf(to, false) === undefined) yield* replaceFile(from, to, 0, keepsTimes);
     else if (failsIfExists) fail('ERR_FS_CP_EEXIST', `[cp]: EEXIST | ${to} already exists`);
   }
 }

@@ -6,7 +6,7 @@ import type { SourceNode } from '../../../machine/files/source-tree.ts';
 import { binding, internal, simulator, simulatorOneWay } from '../system.ts';
 import { absolute, applyUmask } from './paths.ts';
 import { findIfUnchanged, readSourceFile, whileFilesMayChange } from './source.ts';
-import { awaitDisk, type ErrorContext, type FsCoroutine, type FsPath, orThrow, runNow } from './work.ts';
+import { awaitFsAnswer, type ErrorContext, type FsCoroutine, type FsPath, orThrow, runNow } from './work.ts';
 
 /** Node itself uses the lower numbers. */
 const firstDescriptor = 17;
@@ -34,7 +34,7 @@ const tables = [machineFiles, sourceFiles, devices];
  */
 export function* mutatingCall<Value>(call: () => Answer<Value>): FsCoroutine<Value | FailedCall> {
   for (const fd of sourceFiles.keys()) machineFile(fd);
-  return yield* whileFilesMayChange(awaitDisk(call()));
+  return yield* whileFilesMayChange(awaitFsAnswer(call()));
 }
 
 /** The machine's open file for a descriptor. An unknown descriptor gives -1, for which the machine returns EBADF. */
@@ -42,7 +42,11 @@ export function machineFile(fd: number): number {
   const local = sourceFiles.get(fd);
   const path = local?.node.path ?? (devices.has(fd) ? `/dev/${devices.get(fd)}` : undefined);
   if (path !== undefined && !machineFiles.has(fd)) {
-    const file = orThrow(runNow(awaitDisk(simulator.files.open(path, local ? 0 : openFlags.O_RDWR, 0))), 'open', path);
+    const file = orThrow(
+      runNow(awaitFsAnswer(simulator.files.open(path, local ? 0 : openFlags.O_RDWR, 0))),
+      'open',
+      path,
+    );
     simulatorOneWay.files.seek(file, local?.position ?? 0);
     machineFiles.set(fd, file);
     sourceFiles.delete(fd);
@@ -70,7 +74,7 @@ export function* open(
   if (node?.kind === 'device') return allocate(devices, node.name);
   if (node?.kind === 'file') return allocate(sourceFiles, { node, position: 0 });
   const ask = () => simulator.files.open(whole, flags, applyUmask(mode));
-  return allocate(machineFiles, orThrow(yield* flags === 0 ? awaitDisk(ask()) : mutatingCall(ask), ...call));
+  return allocate(machineFiles, orThrow(yield* flags === 0 ? awaitFsAnswer(ask()) : mutatingCall(ask), ...call));
 }
 
 function allocate<Entry>(table: Map<number, Entry>, entry: Entry): number {
@@ -94,7 +98,7 @@ export function* read(fd: number, length: number, offset?: number): FsCoroutine<
   if (devices.get(fd)?.endsWith('random')) return internal('crypto').randomBytes(length);
   const local = sourceFiles.get(fd);
   if (local === undefined)
-    return orThrow(yield* awaitDisk(simulator.files.read(machineFile(fd), length, offset)), 'read');
+    return orThrow(yield* awaitFsAnswer(simulator.files.read(machineFile(fd), length, offset)), 'read');
   local.bytes ??= readSourceFile(local.node);
   const from = offset ?? local.position;
   const bytes = orThrow<Uint8Array>(local.bytes ?? { errno: 'EACCES' }, 'read').subarray(from, from + length);
@@ -108,7 +112,7 @@ export function* write(fd: number, bytes: Uint8Array, offset?: number): FsCorout
   if (device !== undefined) return bytes.length;
   // The simulator's thread keeps the bytes. Sending them there copies an ArrayBuffer, but not a SharedArrayBuffer.
   const own = bytes.buffer instanceof ArrayBuffer ? bytes : new Uint8Array(bytes);
-  return orThrow(yield* awaitDisk(simulator.files.write(machineFile(fd), own, offset)), 'write');
+  return orThrow(yield* awaitFsAnswer(simulator.files.write(machineFile(fd), own, offset)), 'write');
 }
 
 /** Closes the descriptor after `use` has ended. */

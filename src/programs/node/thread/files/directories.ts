@@ -5,7 +5,7 @@ import type { DirectoryEntry } from '../../../machine/files/calls.ts';
 import { simulator } from '../system.ts';
 import { mutatingCall } from './descriptors.ts';
 import { direntTypes, type Encoding, encodePath } from './formats.ts';
-import { absolute, applyUmask, entriesOf, kindOf, statusOf } from './paths.ts';
+import { absolute, applyUmask, directoryEntriesOf, fileKindOf, statusOf } from './paths.ts';
 import { asBindingFunction, decodePath, type FsCoroutine, type FsPath, orThrow, withoutDiskWait } from './work.ts';
 
 const suffixCharacters = 'abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789';
@@ -17,7 +17,7 @@ function makeOne(path: FsPath, mode: number): FsCoroutine<0 | FailedCall> {
 /** Returns the first directory that it has created. */
 function* makeAll(path: string, mode: number): FsCoroutine<string | undefined | FailedCall> {
   const parent = posix.dirname(path);
-  const first = parent === path || kindOf(parent, false) !== undefined ? undefined : yield* makeAll(parent, mode);
+  const first = parent === path || fileKindOf(parent, false) !== undefined ? undefined : yield* makeAll(parent, mode);
   if (isFailure(first)) return first;
   const result = yield* makeOne(path, mode);
   if (!isFailure(result)) return first ?? path;
@@ -52,11 +52,11 @@ export function* addName(syscall: 'link' | 'symlink' | 'rename', from: FsPath, t
 }
 
 export function scandir(path: FsPath): readonly DirectoryEntry[] {
-  return orThrow(entriesOf(path), 'scandir', path);
+  return orThrow(directoryEntriesOf(path), 'scandir', path);
 }
 
 function* rmSync(path: FsPath, isRecursive: boolean): FsCoroutine {
-  const kind = kindOf(path, false);
+  const kind = fileKindOf(path, false);
   if (kind === 'directory' && isRecursive)
     for (const { name } of scandir(path)) yield* rmSync(`${decodePath(path)}/${name}`, true);
   if (kind !== undefined) yield* remove(kind === 'directory' ? 'rmdir' : 'unlink', path);
@@ -78,7 +78,7 @@ function recursiveListing(root: string, encoding: Encoding, hasTypes: boolean): 
     for (const { name, kind } of entries) {
       const path = posix.join(directory, name);
       all.push({ name: hasTypes ? name : path, kind });
-      if (kind !== 'file' && kindOf(`${root}/${path}`, true) === 'directory') directories.push(path);
+      if (kind !== 'file' && fileKindOf(`${root}/${path}`, true) === 'directory') directories.push(path);
     }
   }
   const result = listing(all, encoding, hasTypes);
@@ -103,7 +103,7 @@ export const directoryOperations = {
 /** The handle lists the directory as it was when it was opened, which readdir(3) allows. */
 export function opendir(path: FsPath): FsCoroutine<object> {
   return withoutDiskWait(() => {
-    const left = [...orThrow(entriesOf(path), 'opendir', path)];
+    const left = [...orThrow(directoryEntriesOf(path), 'opendir', path)];
     const take = (encoding: Encoding, count: number) =>
       left.splice(0, count).flatMap(({ name, kind }) => [encodePath(name, encoding), direntTypes[kind]]);
     return {

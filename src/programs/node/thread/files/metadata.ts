@@ -6,7 +6,7 @@ import type { Attributes } from '../../../machine/files/calls.ts';
 import { simulator } from '../system.ts';
 import { fstat, machineFile, mutatingCall } from './descriptors.ts';
 import { type Encoding, encodePath, statFields, statfsFields, toStatArray, validMode } from './formats.ts';
-import { absolute, kindOf, realpathOf, statusOf } from './paths.ts';
+import { absolute, fileKindOf, realpathOf, statusOf } from './paths.ts';
 import { errorNumberOf, type FsCoroutine, type FsPath, orThrow, withoutDiskWait } from './work.ts';
 
 const X_OK = 1;
@@ -63,7 +63,7 @@ export function readlink(path: FsPath): string {
 
 export const metadataByPath = {
   access,
-  existsSync: (path: FsPath) => withoutDiskWait(() => kindOf(path, true) !== undefined),
+  existsSync: (path: FsPath) => withoutDiskWait(() => fileKindOf(path, true) !== undefined),
   internalModuleStat,
   stat: stat('stat'),
   lstat: stat('lstat'),

@@ -46,7 +46,7 @@ export function statusOf(path: FsPath, followsLinks: boolean): FileStatus | Fail
   return isFailure(found) ? found : found.status;
 }
 
-export function kindOf(path: FsPath, followsLinks: boolean): FileStatus['kind'] | undefined {
+export function fileKindOf(path: FsPath, followsLinks: boolean): FileStatus['kind'] | undefined {
   const status = statusOf(path, followsLinks);
   return isFailure(status) ? undefined : status.kind;
 }
@@ -57,7 +57,7 @@ export function realpathOf(path: FsPath): string | FailedCall {
   return isFailure(found) ? found : found.path;
 }
 
-export function entriesOf(path: FsPath): readonly DirectoryEntry[] | FailedCall {
+export function directoryEntriesOf(path: FsPath): readonly DirectoryEntry[] | FailedCall {
   const found = findIfUnchanged(path.length === 0 ? '' : `${absolute(path)}/`, true);
   if (found === undefined) return simulator.files.readdir(absolute(path));
   return isFailure(found) ? found : listSourceDirectory(found);

@@ -7,7 +7,7 @@ import { simulator } from '../system.ts';
 import { closeAfter, fstat, linuxFlags, machineFile, open, read, write } from './descriptors.ts';
 import { bytesOf, offsetOf } from './formats.ts';
 import { statusOf } from './paths.ts';
-import { awaitDisk, type ErrorContext, type FsCoroutine, type FsPath, orThrow } from './work.ts';
+import { awaitFsAnswer, type ErrorContext, type FsCoroutine, type FsPath, orThrow } from './work.ts';
 
 const { O_WRONLY, O_CREAT, O_EXCL, O_TRUNC } = openFlags;
 const COPYFILE_EXCL = 1;
@@ -28,7 +28,7 @@ function partOf(view: ArrayBufferView, offset: number | null, length: number | n
 }
 
 function* sync(fd: number, syscall: string): FsCoroutine {
-  orThrow(yield* awaitDisk(simulator.files.fsync(machineFile(fd), syscall === 'fdatasync')), syscall);
+  orThrow(yield* awaitFsAnswer(simulator.files.fsync(machineFile(fd), syscall === 'fdatasync')), syscall);
 }
 
 export const readWriteOperations = {
@@ -44,7 +44,7 @@ export const readWriteOperations = {
   fsync: (fd: number) => sync(fd, 'fsync'),
   fdatasync: (fd: number) => sync(fd, 'fdatasync'),
   *ftruncate(fd: number, size: number): FsCoroutine {
-    orThrow(yield* awaitDisk(simulator.files.ftruncate(machineFile(fd), size)), 'ftruncate');
+    orThrow(yield* awaitFsAnswer(simulator.files.ftruncate(machineFile(fd), size)), 'ftruncate');
   },
 };
 

@@ -57,7 +57,7 @@ export function orThrow<Value>(result: Value | FailedCall, ...[syscall, ...paths
   throw Object.assign(error, { errno, code, syscall }, path !== undefined && { path }, dest !== undefined && { dest });
 }
 
-export function* awaitDisk<Value>(answer: Answer<Value>): FsCoroutine<Value | FailedCall> {
+export function* awaitFsAnswer<Value>(answer: Answer<Value>): FsCoroutine<Value | FailedCall> {
   return isPending(answer) ? ((yield answer) as Value | FailedCall) : answer;
 }
 

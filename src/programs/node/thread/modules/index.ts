@@ -7,8 +7,8 @@ import { realPlatform, resetBuiltin, switchPlatform } from '../builtins.ts';
 import { BuiltinModule, binding, internal, type NodeInternal, processSpec, replace, whenLoaded } from '../system.ts';
 import { compileCommonJs, installCodeCache, moduleWrapBinding } from './code-cache.ts';
 import { readNodeOptions } from './node-options.ts';
-import { cjsLexer, memoize, parseExports, readText } from './package-cache.ts';
-import { fsBinding, isInAddonPackage, modulesBinding, pathOf, realPathOf } from './packages.ts';
+import { cjsLexer, memoize, parseExports, readPackageText } from './package-cache.ts';
+import { fsBinding, isInAddonPackage, modulesBinding, pathOf, realModulePathOf } from './packages.ts';
 import { providedModules } from './provided.ts';
 import { compile, importsLikeTypeScript, isTypeScript, resolveTypeScript, withExtension } from './typescript.ts';
 
@@ -26,7 +26,7 @@ function withOverrides(load: (name: string) => NodeInternal, overrides: Override
 function readSource(location: string | URL, encoding?: string): string | Buffer {
   const path = pathOf(String(location));
   if (path.endsWith('.wasm')) return fs.readFileSync(path);
-  const text = providedModules.get(path)?.source ?? (isTypeScript(path) ? compile(path).code : readText(path));
+  const text = providedModules.get(path)?.source ?? (isTypeScript(path) ? compile(path).code : readPackageText(path));
   return encoding === undefined ? Buffer.from(text) : text;
 }
 
@@ -38,7 +38,7 @@ function compileFunctionForCJSLoader(source: string, file: string, ...options: u
 
 function resetLoaders(options: Readonly<Record<string, unknown>>): void {
   const require = withOverrides(internal, {
-    fs: { readFileSync: readSource, realpathSync: realPathOf },
+    fs: { readFileSync: readSource, realpathSync: realModulePathOf },
     'internal/fs/promises': { exports: { readFile: readSource } },
     [cjsLexer]: { parse: parseExports },
     // The loader adds a property to this class, which only works once.

@@ -47,7 +47,7 @@ export function memoize<Value>(path: string, lookup: string, compute: () => Valu
 /** The files of installed packages that this process has read. */
 const packageSources = new Set<string>();
 
-export function readText(path: string): string {
+export function readPackageText(path: string): string {
   const { value: text, filesRead } = memoize(path, 'text', () => withFilesRead(() => readFileSync(path, 'utf8')));
   for (const realPath of filesRead) simulatorOneWay.files.addFileRead(realPath);
   if (isInstalled(path)) packageSources.add(text);

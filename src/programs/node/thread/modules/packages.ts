@@ -27,7 +27,7 @@ function moduleStat(path: string): number {
 }
 
 /** Node's own function makes a system call for each part of the path. */
-export function realPathOf(path: string): string {
+export function realModulePathOf(path: string): string {
   const found = findIfUnchanged(path, true);
   return found === undefined || isFailure(found) ? realpathSync(path) : found.path;
 }

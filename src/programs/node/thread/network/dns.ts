@@ -2,7 +2,7 @@
 import { type FailedCall, isFailure } from '../../../machine/failure.ts';
 import { queueWork } from '../event-loop.ts';
 import { binding, replace, simulator } from '../system.ts';
-import { type StreamRequest, statusOf, uvError } from './stream-handle.ts';
+import { type StreamRequest, statusCodeOf, uvError } from './stream-handle.ts';
 
 interface Query {
   oncomplete(code: string | 0, records?: readonly unknown[], ttls?: readonly number[]): void;
@@ -32,7 +32,7 @@ export function installDns(): void {
 function getaddrinfo(request: StreamRequest, name: string, family: number, hints: number): number {
   queueWork('dns', () => {
     const addresses = simulator.sockets.resolve(name);
-    if (isFailure(addresses)) request.oncomplete(statusOf(addresses), null);
+    if (isFailure(addresses)) request.oncomplete(statusCodeOf(addresses), null);
     else if (family !== 6) request.oncomplete(0, [...addresses]);
     else if (addresses[0] === '127.0.0.1') request.oncomplete(0, ['::1']);
     else if (hints & cares.AI_V4MAPPED)
@@ -48,7 +48,7 @@ function getaddrinfo(request: StreamRequest, name: string, family: number, hints
 function getnameinfo(request: StreamRequest, address: string, port: number): number {
   queueWork('dns', () => {
     const name = simulator.sockets.reverse(address);
-    if (isFailure(name)) request.oncomplete(statusOf(name), null, null);
+    if (isFailure(name)) request.oncomplete(statusCodeOf(name), null, null);
     else request.oncomplete(0, name, services.get(port) ?? String(port));
   });
   return 0;

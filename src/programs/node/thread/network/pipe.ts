@@ -5,7 +5,7 @@ import { queueTask } from '../event-loop.ts';
 import { invalidateChangedPaths } from '../files/source.ts';
 import { binding, internal, simulator } from '../system.ts';
 import { SocketHandle } from './socket-handle.ts';
-import { type StreamRequest, statusOf, uvError } from './stream-handle.ts';
+import { type StreamRequest, statusCodeOf, uvError } from './stream-handle.ts';
 
 const { constants } = binding('pipe_wrap');
 
@@ -24,7 +24,7 @@ export class Pipe extends SocketHandle {
     invalidateChangedPaths();
     if (failure === undefined && path.startsWith('/')) this.#socketFile = path;
     // libuv changes this error to match Windows.
-    return failure?.errno === 'ENOENT' ? uvError('EACCES') : statusOf(failure);
+    return failure?.errno === 'ENOENT' ? uvError('EACCES') : statusCodeOf(failure);
   }
 
   connect(request: StreamRequest, name: string): number {

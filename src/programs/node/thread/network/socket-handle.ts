@@ -14,7 +14,7 @@ import { maxReadBytes } from '../../channel.ts';
 import { keepAlive, queueClose, queueTask, runTask, withAsyncContext } from '../event-loop.ts';
 import { callFrom, sourceOfSocketWrite } from '../sources.ts';
 import { closedCount, knownPreview, simulator, simulatorOneWay } from '../system.ts';
-import { StreamHandle, type StreamRequest, statusOf, uvError } from './stream-handle.ts';
+import { StreamHandle, type StreamRequest, statusCodeOf, uvError } from './stream-handle.ts';
 
 /** Each attempt copies its bytes to the simulator's thread, so a large buffer goes in parts. */
 const maxWriteBytes = 1_048_576;
@@ -69,7 +69,7 @@ export abstract class SocketHandle extends StreamHandle {
   }
 
   listen(): number {
-    const status = this.socket === undefined ? uvError('EINVAL') : statusOf(simulator.sockets.listen(this.socket));
+    const status = this.socket === undefined ? uvError('EINVAL') : statusCodeOf(simulator.sockets.listen(this.socket));
     this.#isListening = status === 0;
     this.#updateKeepsProcessAlive();
     return status;
@@ -150,7 +150,7 @@ export abstract class SocketHandle extends StreamHandle {
       const socket = defined(this.socket, 'the socket');
       const isEstablished = preview !== undefined && preview.writableBytes > 0;
       if (isEstablished) simulatorOneWay.sockets.takeError(socket);
-      this.#connected(isEstablished ? 0 : statusOf(simulator.sockets.takeError(socket)));
+      this.#connected(isEstablished ? 0 : statusCodeOf(simulator.sockets.takeError(socket)));
     }
     this.#continueWrites();
   }
@@ -170,7 +170,7 @@ export abstract class SocketHandle extends StreamHandle {
 
   protected startConnect(request: StreamRequest, family: Family, address: SocketAddress): number {
     if (this.#isClosed) return uvError('EINVAL');
-    const status = statusOf(simulator.sockets.connect(this.ensureSocket(family), address));
+    const status = statusCodeOf(simulator.sockets.connect(this.ensureSocket(family), address));
     if (status === 0) this.#awaitConnect(request);
     return status;
   }
@@ -200,7 +200,7 @@ export abstract class SocketHandle extends StreamHandle {
       if (this.socket === undefined) return uvError('EBADF');
       const part = bytes.length > maxWriteBytes ? bytes.subarray(offset, offset + maxWriteBytes) : bytes;
       const count = this.#writeToSocket(this.socket, part);
-      if (isFailure(count)) return count.errno === 'EAGAIN' ? bytes.subarray(offset) : statusOf(count);
+      if (isFailure(count)) return count.errno === 'EAGAIN' ? bytes.subarray(offset) : statusCodeOf(count);
       if (count < part.length) return bytes.subarray(offset + count);
     }
     return 0;
@@ -243,7 +243,7 @@ export abstract class SocketHandle extends StreamHandle {
     const complete = this.#shuttingDown;
     if (complete === undefined || this.#writes.length > 0 || this.#connecting !== undefined) return;
     this.#shuttingDown = undefined;
-    complete(this.socket === undefined ? uvError('EBADF') : statusOf(simulator.sockets.shutdown(this.socket)));
+    complete(this.socket === undefined ? uvError('EBADF') : statusCodeOf(simulator.sockets.shutdown(this.socket)));
   }
 
   #awaitConnect(request: StreamRequest): void {

@@ -23,7 +23,7 @@ export function uvError(name: string): number {
   return binding('uv')[`UV_${name}`];
 }
 
-export function statusOf(failure: FailedCall | undefined): number {
+export function statusCodeOf(failure: FailedCall | undefined): number {
   return failure === undefined ? 0 : uvError(failure.errno);
 }
 

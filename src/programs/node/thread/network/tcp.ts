@@ -3,7 +3,7 @@ import { isFailure } from '../../../machine/failure.ts';
 import type { Family, InetAddress } from '../../../machine/network/calls.ts';
 import { binding, simulator } from '../system.ts';
 import { SocketHandle } from './socket-handle.ts';
-import { type StreamRequest, statusOf, uvError } from './stream-handle.ts';
+import { type StreamRequest, statusCodeOf, uvError } from './stream-handle.ts';
 
 const { constants } = binding('tcp_wrap');
 
@@ -81,7 +81,7 @@ export class TCP extends SocketHandle {
       ipv6Only: (flags & constants.UV_TCP_IPV6ONLY) !== 0,
       reusePort: (flags & constants.UV_TCP_REUSEPORT) !== 0,
     });
-    const status = statusOf(simulator.sockets.bind(this.ensureSocket(family), address));
+    const status = statusCodeOf(simulator.sockets.bind(this.ensureSocket(family), address));
     if (status !== uvError('EADDRINUSE')) return status;
     this.#delayedStatus = status;
     return 0;
@@ -97,7 +97,7 @@ export class TCP extends SocketHandle {
   #fillAddress(call: 'localAddress' | 'peerAddress', result: object): number {
     if (this.#delayedStatus !== 0 || this.socket === undefined) return this.#delayedStatus || uvError('EBADF');
     const name = simulator.sockets[call](this.socket);
-    if (isFailure(name)) return statusOf(name);
+    if (isFailure(name)) return statusCodeOf(name);
     Object.assign(result, describeAddress(name as InetAddress));
     return 0;
   }

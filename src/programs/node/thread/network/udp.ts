@@ -5,7 +5,7 @@ import { isFailure } from '../../../machine/failure.ts';
 import type { InetAddress, InetFamily, SocketEvent, SocketId } from '../../../machine/network/calls.ts';
 import { keepAlive, queueClose, queueTask, runCatching } from '../event-loop.ts';
 import { simulator, simulatorOneWay } from '../system.ts';
-import { statusOf, uvError } from './stream-handle.ts';
+import { statusCodeOf, uvError } from './stream-handle.ts';
 import { describeAddress, parseAddress } from './tcp.ts';
 
 const UV_UDP_IPV6ONLY = 1;
@@ -50,7 +50,7 @@ export class UDP {
   }
 
   disconnect(): number {
-    return this.#use((socket) => statusOf(simulator.udp.connect(socket, undefined)));
+    return this.#use((socket) => statusCodeOf(simulator.udp.connect(socket, undefined)));
   }
 
   send(...parameters: SendArguments): number {
@@ -133,7 +133,7 @@ export class UDP {
     const result = simulator.udp.receive(defined(this.#socket, 'the readable socket'), false);
     if (isFailure(result) && result.errno === 'EAGAIN') return;
     this.#resource.runInAsyncScope(runCatching, undefined, () => {
-      if (isFailure(result)) this.onmessage?.(statusOf(result), this);
+      if (isFailure(result)) this.onmessage?.(statusCodeOf(result), this);
       else this.onmessage?.(result.bytes.length, this, Buffer.from(result.bytes), describeAddress(result.from));
     });
   }
@@ -149,11 +149,11 @@ export class UDP {
     handles.set(this.#socket, this);
     const sharesPort = (flags & (UV_UDP_REUSEADDR | UV_UDP_REUSEPORT)) !== 0;
     simulatorOneWay.udp.setOptions(this.#socket, { sharesPort, ipv6Only: (flags & UV_UDP_IPV6ONLY) !== 0 });
-    return statusOf(simulator.udp.bind(this.#socket, address));
+    return statusCodeOf(simulator.udp.bind(this.#socket, address));
   }
 
   #connect(address: InetAddress | undefined): number {
-    return this.#use((socket) => (address ? statusOf(simulator.udp.connect(socket, address)) : uvError('EINVAL')));
+    return this.#use((socket) => (address ? statusCodeOf(simulator.udp.connect(socket, address)) : uvError('EINVAL')));
   }
 
   /** A send that completes at once returns the number of bytes plus 1. */
@@ -163,7 +163,7 @@ export class UDP {
     const bytes = Buffer.concat(chunks);
     return this.#use((socket) => {
       const receiver = simulator.udp.send(socket, bytes, to);
-      if (isFailure(receiver)) return statusOf(receiver);
+      if (isFailure(receiver)) return statusCodeOf(receiver);
       if (receiver !== undefined) queueTask(() => dispatchUdpEvent({ socket: receiver }));
       return bytes.length + 1;
     });

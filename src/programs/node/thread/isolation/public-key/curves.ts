@@ -3,7 +3,7 @@ import type { ECDH, KeyObject } from 'node:crypto';
 import { defined } from '../../../../../base/assert.ts';
 import { seededBytes } from '../random.ts';
 import { nodeCrypto } from './node-crypto.ts';
-import { bitLengthOf, bytesOf, inverseOf, numberOf } from './numbers.ts';
+import { bigintToBytes, bitLengthOf, inverseOf, numberOf } from './numbers.ts';
 
 interface Curve {
   /** In OpenSSL. */
@@ -39,7 +39,7 @@ export function reseedEcdh(ecdh: Pick<ECDH, 'getPublicKey' | 'setPrivateKey'>): 
   const sizeBytes = (ecdh.getPublicKey().length - 1) / 2;
   for (let scalar = numberOf(seededBytes(sizeBytes)); scalar > 0n; scalar >>= 1n) {
     try {
-      ecdh.setPrivateKey(bytesOf(scalar));
+      ecdh.setPrivateKey(bigintToBytes(scalar));
       return;
     } catch {
       // The scalar is not below the order of the curve.
@@ -49,18 +49,18 @@ export function reseedEcdh(ecdh: Pick<ECDH, 'getPublicKey' | 'setPrivateKey'>): 
 
 /** A seeded scalar, and its multiple of the base point. */
 function seededPoint({ name, order }: Curve) {
-  const sizeBytes = bytesOf(order).length;
+  const sizeBytes = bigintToBytes(order).length;
   // The further bytes make the bias of the remainder negligible.
   const scalar = 1n + (numberOf(seededBytes(sizeBytes + 8)) % (order - 1n));
   const ecdh = nodeCrypto().createECDH(name);
-  ecdh.setPrivateKey(bytesOf(scalar));
+  ecdh.setPrivateKey(bigintToBytes(scalar));
   const point = ecdh.getPublicKey();
   return { scalar, x: point.subarray(1, 1 + sizeBytes), y: point.subarray(1 + sizeBytes) };
 }
 
 export function seededEcKey(curve: Curve): KeyObject {
   const { scalar, x, y } = seededPoint(curve);
-  const d = bytesOf(scalar, x.length).toString('base64url');
+  const d = bigintToBytes(scalar, x.length).toString('base64url');
   const key = { kty: 'EC', crv: curve.crv, d, x: x.toString('base64url'), y: y.toString('base64url') };
   return nodeCrypto().createPrivateKey({ format: 'jwk', key });
 }
@@ -89,13 +89,13 @@ export function signEcdsa(curve: Curve, key: KeyObject, digest: Buffer, encoding
   const { scalar: nonce, x } = seededPoint(curve);
   const r = numberOf(x) % order;
   const s = (defined(inverseOf(nonce, order), 'the inverse of the nonce') * (message + r * secret)) % order;
-  if (encoding === 'ieee-p1363') return Buffer.concat([bytesOf(r, x.length), bytesOf(s, x.length)]);
+  if (encoding === 'ieee-p1363') return Buffer.concat([bigintToBytes(r, x.length), bigintToBytes(s, x.length)]);
   return derElement(0x30, Buffer.concat([derInteger(r), derInteger(s)]));
 }
 
 /** The first bit is the sign. */
 function derInteger(value: bigint): Buffer {
-  return derElement(0x02, bytesOf(value, Math.ceil((bitLengthOf(value) + 1) / 8)));
+  return derElement(0x02, bigintToBytes(value, Math.ceil((bitLengthOf(value) + 1) / 8)));
 }
 
 /** For up to 255 bytes. */

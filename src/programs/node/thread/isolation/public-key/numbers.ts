@@ -8,7 +8,7 @@ export function bitLengthOf(value: bigint): number {
   return value.toString(2).length;
 }
 
-export function bytesOf(value: bigint, sizeBytes = Math.ceil(bitLengthOf(value) / 8)): Buffer {
+export function bigintToBytes(value: bigint, sizeBytes = Math.ceil(bitLengthOf(value) / 8)): Buffer {
   return Buffer.from(value.toString(16).padStart(2 * sizeBytes, '0'), 'hex');
 }
 

@@ -3,7 +3,7 @@ import type { KeyObject } from 'node:crypto';
 import { defined } from '../../../../../base/assert.ts';
 import { seededBytes } from '../random.ts';
 import { digestOf, nodeCrypto } from './node-crypto.ts';
-import { bytesOf, inverseOf, numberOf } from './numbers.ts';
+import { bigintToBytes, inverseOf, numberOf } from './numbers.ts';
 
 export function seededRsaKey(modulusBits: number, e: bigint): KeyObject {
   const p = seededPrime(Math.ceil(modulusBits / 2), e);
@@ -11,7 +11,7 @@ export function seededRsaKey(modulusBits: number, e: bigint): KeyObject {
   const d = defined(inverseOf(e, (p - 1n) * (q - 1n)), 'the private exponent');
   const qi = defined(inverseOf(q, p), 'the inverse of a prime');
   const numbers = Object.entries({ n: p * q, e, d, p, q, dp: d % (p - 1n), dq: d % (q - 1n), qi });
-  const fields = Object.fromEntries(numbers.map(([name, value]) => [name, bytesOf(value).toString('base64url')]));
+  const fields = Object.fromEntries(numbers.map(([name, value]) => [name, bigintToBytes(value).toString('base64url')]));
   return nodeCrypto().createPrivateKey({ format: 'jwk', key: { kty: 'RSA', ...fields } });
 }
 
@@ -34,7 +34,7 @@ export function signPss(key: KeyObject, hash: string, digest: Buffer, saltLength
   const salted = digestOf(hash, Buffer.concat([Buffer.alloc(8), digest, salt]));
   const block = masked(Buffer.concat([Buffer.alloc(blockBytes - salt.length - 1), Buffer.of(1), salt]), hash, salted);
   const encoded = BigInt.asUintN(encodedBits, numberOf(Buffer.concat([block, salted, Buffer.of(0xbc)])));
-  return privateEncrypt({ key, padding: constants.RSA_NO_PADDING }, bytesOf(encoded, modulusBytesOf(key)));
+  return privateEncrypt({ key, padding: constants.RSA_NO_PADDING }, bigintToBytes(encoded, modulusBytesOf(key)));
 }
 
 interface OaepOptions {
@@ -67,7 +67,7 @@ function encrypt(key: KeyObject, parts: readonly Uint8Array[]): Buffer {
 function masked(bytes: Uint8Array, hash: string, seed: Uint8Array): Uint8Array {
   let mask = Buffer.alloc(0);
   for (let counter = 0n; mask.length < bytes.length; counter++)
-    mask = Buffer.concat([mask, digestOf(hash, Buffer.concat([seed, bytesOf(counter, 4)]))]);
+    mask = Buffer.concat([mask, digestOf(hash, Buffer.concat([seed, bigintToBytes(counter, 4)]))]);
   return bytes.map((byte, index) => byte ^ mask.readUInt8(index));
 }
 
