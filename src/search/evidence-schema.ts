@@ -1,7 +1,6 @@
 /** The evidence for a finding as JSON, in the report of a shard. `run/evidence.ts` documents the fields. */
 
 import { z } from 'zod';
-import type { FieldsOf } from '../base/schema-fields.ts';
 import type {
   CodeFrame,
   ConnectionNote,
@@ -15,6 +14,7 @@ import type {
   StateTable,
   TimelineRow,
 } from '../run/evidence.ts';
+import type { FieldsOf } from '../scenario/schema-fields.ts';
 import type { SourceLine } from '../simulator/index.ts';
 import { countSchema, textsSchema } from './totals/schemas.ts';
 

@@ -1,11 +1,11 @@
 /** Reads a report from its JSON. The file may come from a stranger, so each field is validated. */
 
 import { z } from 'zod';
-import type { FieldsOf } from '../base/schema-fields.ts';
 import { guaranteeValues } from '../contract/index.ts';
 import { entryWaivers, type FindingCount, type NoCount, type Round, type WaivableEntry } from '../judge/gate.ts';
 import { type FailureReport, type Stuck, stuckCauses } from '../run/result.ts';
 import { faultClasses, type KnownFinding } from '../scenario/index.ts';
+import type { FieldsOf } from '../scenario/schema-fields.ts';
 import type { Entry } from './entries.ts';
 import { evidenceSchema, timelineRowSchema } from './evidence-schema.ts';
 import { failureSchema, needsSchema } from './failures/file-schema.ts';

@@ -1,9 +1,9 @@
 /** The schema of a failure file. It validates files that are read, and generates their JSON Schema. */
 
 import { z } from 'zod';
-import type { FieldsOf } from '../../base/schema-fields.ts';
 import type { Needs } from '../../run/evidence.ts';
 import { caseSchema } from '../../scenario/case-data.ts';
+import type { FieldsOf } from '../../scenario/schema-fields.ts';
 import { quoteValue } from '../../scenario/values/wording.ts';
 import { largeSizes } from '../plan/index.ts';
 import {

@@ -1,7 +1,6 @@
 /** A finding as JSON: in failure files, and in reports. */
 
 import { z } from 'zod';
-import type { FieldsOf } from '../../base/schema-fields.ts';
 import { exemptionReasons, type MessageCounts } from '../../checker/index.ts';
 import type { Ledger, LedgerEntry } from '../../checker/messages/ledger.ts';
 import type { Outage } from '../../checker/messages/outages.ts';
@@ -10,6 +9,7 @@ import { type ContentDifference, findingKinds } from '../../contract/index.ts';
 import type { Finding, ScopeFacts } from '../../judge/verdict.ts';
 import { faultClasses } from '../../scenario/index.ts';
 import { type KnownScope, servedValues } from '../../scenario/known.ts';
+import type { FieldsOf } from '../../scenario/schema-fields.ts';
 
 const countSchema = z.int().nonnegative();
 

@@ -1,7 +1,6 @@
 /** The parts of a run's result that a report stores, as JSON. */
 
 import { z } from 'zod';
-import type { FieldsOf } from '../../base/schema-fields.ts';
 import { type Guarantees, guaranteeValues } from '../../contract/index.ts';
 import { modelValues } from '../../contract/model.ts';
 import { type OpenQuestion, questionKinds, type UnmetExpectation, unmetKinds } from '../../judge/index.ts';
@@ -15,6 +14,7 @@ import type {
   TierLoad,
 } from '../../run/result.ts';
 import type { ModelPlan } from '../../scenario/model.ts';
+import type { FieldsOf } from '../../scenario/schema-fields.ts';
 import type { ProgramUsage } from '../../simulator/index.ts';
 
 export const countSchema = z.int().nonnegative();
