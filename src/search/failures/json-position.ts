@@ -1,6 +1,6 @@
 /** Finds values and syntax errors in JSON text, so that an error can name a line and a column. */
 
-import { type Node as JsonNode, type ParseError, parseTree } from 'jsonc-parser';
+import { type Node as JsonNode, parseTree, visit } from 'jsonc-parser';
 import { walkBrackets } from '../../base/json-text.ts';
 import type { SourceLocation } from '../../scenario/index.ts';
 
@@ -23,12 +23,25 @@ export function locationOfValue(text: string, file: string, path: JsonPath): Sou
  * no position. A text is truncated if it is valid up to its last token, and a bracket is still open.
  */
 export function syntaxErrorIn(text: string): { readonly offset: number; readonly isTruncated: boolean } {
-  const errors: ParseError[] = [];
-  treeOf(text, errors);
-  const { offset = 0, length = 0 } = errors[0] ?? {};
+  const { offset, length } = firstInvalidTokenIn(text);
   const end = text.trimEnd().length;
   const isTruncated = end === 0 || (offset + length >= end && walkBrackets(text) > 0);
   return { offset: isTruncated ? text.length : offset, isTruncated };
+}
+
+/** Builds no tree, which would take 50 times the memory of the text. */
+function firstInvalidTokenIn(text: string): { readonly offset: number; readonly length: number } {
+  const token = { offset: 0, length: 0 };
+  // Only an exception stops the parser.
+  const onError = (_code: unknown, offset: number, length: number) => {
+    throw Object.assign(token, { offset, length });
+  };
+  try {
+    visit(text, { onError }, { disallowComments: true });
+  } catch (error) {
+    if (error !== token) throw error;
+  }
+  return token;
 }
 
 export function locationAt(text: string, file: string, offset: number): SourceLocation {
@@ -37,9 +50,9 @@ export function locationAt(text: string, file: string, offset: number): SourceLo
 }
 
 /** Undefined if the text is nested so deeply that the parser overflows the stack. */
-function treeOf(text: string, errors: ParseError[] = []): JsonNode | undefined {
+function treeOf(text: string): JsonNode | undefined {
   try {
-    return parseTree(text, errors, { disallowComments: true });
+    return parseTree(text);
   } catch (error) {
     if (error instanceof RangeError) return undefined;
     throw error;

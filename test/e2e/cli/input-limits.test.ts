@@ -66,6 +66,12 @@ it.each([
   expect([code, err]).toEqual([2, expect.stringContaining(error)]);
 });
 
+it('replay needs little memory to find where a large file breaks off', async () => {
+  const text = `{"format":11,"case":[\n${'{"a":1,"b":[2,3]},\n'.repeat(200_000)}`;
+  const { code, err } = await tutti(temporaryFolder({ 'cut.json': text }), ['replay', 'cut.json'], { environment });
+  expect([code, err]).toEqual([2, expect.stringContaining('cut.json:200002:1: the file is incomplete')]);
+});
+
 it('a compose file has the limits of YAML, before Compose sees it', async () => {
   const levels = Array.from({ length: 7 }, (_, nth) => `x-${nth + 1}: &a${nth + 1} [${Array(9).fill(`*a${nth}`)}]`);
   const compose = ['x-0: &a0 !reset [x]', ...levels].join('\n');
