@@ -1,6 +1,6 @@
 /** Finds the body of an HTTP/1 message, and the data in its chunks (RFC 9112, sections 6 and 7). */
 import type { OffsetRange } from '../base/value-search.ts';
-import { type Head, headAt } from './http-head.ts';
+import { type Head, headAt, startLine } from './http-head.ts';
 
 /** It ends a chunked body that has no trailers. */
 export const lastChunk = '0\r\n\r\n';
@@ -16,7 +16,8 @@ export interface Body {
 export function bodyAt(bytes: Buffer, start: number, head: Head): Body {
   const until = (end: number) => ({ chunks: [{ start, end }], end });
   // A response to HEAD has body headers but no body, so the next response follows immediately.
-  if (lacksBody(head) || bytes.toString('latin1', start, start + 7) === 'HTTP/1.') return until(start);
+  if (lacksBody(head) || startLine.test(bytes.toString('latin1', start, start + 'HTTP/1.1 200'.length)))
+    return until(start);
   if (head.isChunked) return chunkedBodyAt(bytes, start);
   const length = head.header('content-length');
   if (/^\d+$/.test(length)) return until(start + Number(length));

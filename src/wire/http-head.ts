@@ -4,7 +4,7 @@ const maxHeadBytes = 65_536;
 
 /** The groups are the status with its reason, and the method with its target. */
 export const startLine = /^(?:HTTP\/1\.\d (\d{3}.*)|([A-Z]+ [^ \r\n]+) HTTP\/1\.\d)/;
-const wholeHead = new RegExp(String.raw`${startLine.source}\r?\n((?:.+\r?\n)*)\r?\n`);
+const wholeHead = new RegExp(String.raw`${startLine.source}\r?\n((?:[^\r\n][^\n]*\n)*)\r?\n`);
 
 type Header = readonly [name: string, value: string];
 
