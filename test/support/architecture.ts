@@ -106,7 +106,7 @@ const packages: ReadonlyMap<string, readonly string[]> = new Map([
   ['seedrandom', ['simulator/random/hash.ts']],
   ['damerau-levenshtein', ['scenario/values/wording.ts', 'run/logs/logger-lines.ts']],
   ['tinyglobby', ['base/files/patterns.ts']],
-  ['jsonc-parser', ['search/failures/json-position.ts', 'run/logs/logger-lines.ts']],
+  ['jsonc-parser', ['base/files/manifest.ts', 'search/failures/json-position.ts', 'run/logs/logger-lines.ts']],
   ['yaml', ['scenario', 'cli/add-known.ts', 'cli/init/project-start.ts']],
   [
     'zod',

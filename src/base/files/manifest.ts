@@ -1,7 +1,7 @@
 /** Reads the `package.json` of a user's project. */
 import { join } from 'node:path';
+import { type ParseError, parse } from 'jsonc-parser';
 import { z } from 'zod';
-import { parseJson } from '../json-text.ts';
 import { kindOfPath, readText } from './read.ts';
 
 /** Treats a malformed value as missing. The tool that owns the file reports it better than tutti could. */
@@ -31,10 +31,13 @@ export function manifestIn(folder: string): z.infer<typeof manifestSchema> | und
 export function jsonIn<Value>(path: string, schema: z.ZodType<Value>): Value | undefined {
   if (kindOfPath(path) !== 'file') return undefined;
   try {
-    // `trim` also removes a byte order mark, which npm allows.
-    return schema.safeParse(parseJson(readText(path).trim())).data;
+    const errors: ParseError[] = [];
+    // npm allows a byte order mark, which `trim` removes. Bun also allows comments and trailing commas.
+    const data: unknown = parse(readText(path).trim(), errors, { allowTrailingComma: true });
+    return errors.length === 0 ? schema.safeParse(data).data : undefined;
   } catch (error) {
-    if (error instanceof SyntaxError) return undefined;
+    // Deep nesting overflows the parser's stack.
+    if (error instanceof RangeError) return undefined;
     throw error;
   }
 }

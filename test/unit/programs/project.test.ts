@@ -32,6 +32,18 @@ it.skipIf(isWindows)('the project of a command holds its files, but not the home
 });
 
 it.each([
+  ['{ "workspaces": ["chat"] }', ''],
+  ['\ufeff{ "workspaces": { "packages": ["chat"] }, "name": 1 }', ''],
+  ['{\r\n  // Bun allows this.\r\n  "workspaces": ["chat"],\r\n}', ''],
+  ['{ "config": { "workspaces": [] } }', 'chat'],
+  ['{ "name": ', 'chat'],
+  ['['.repeat(100_000), 'chat'],
+])('the project of a package reaches up to its workspace: %#', (manifest, project) => {
+  const root = realpathSync(temporaryFolder({ 'package.json': manifest, 'chat/package.json': '{}', 'chat/a.js': '' }));
+  expect(locateProgram(planOf({ run: 'a.js' }), join(root, 'chat')).sourceRoot).toBe(join(root, project));
+});
+
+it.each([
   [{}, 'is missing'],
   [{ run: 'a.js', exec: 'a' }, 'has both'],
   [{ run: 'a.js', setup: 'a' }, 'write exec: node a.js'],
