@@ -32,11 +32,8 @@ function symbolAt(path: string, offset: number): string | undefined {
     const code = sectionsOf(read).find((each) => each.flags & SHF_EXECINSTR && offset < each.offset + each.size);
     if (code === undefined) return undefined;
     const address = code.address + offset - code.offset;
-    for (const symbol of symbolsOf(read)) {
-      const distance = address - symbol.address;
-      if (distance >= 0 && distance < symbol.size) return `${symbol.name.slice(0, maxNameLength)}+${hex(distance)}`;
-    }
-    return undefined;
+    const [symbol] = symbolsOf(read, (start, size) => start <= address && address < start + size);
+    return symbol && `${symbol.name.slice(0, maxNameLength)}+${hex(address - symbol.address)}`;
   } finally {
     closeSync(descriptor);
   }

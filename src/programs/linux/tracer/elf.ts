@@ -82,8 +82,16 @@ export function sectionsOf(read: ReadFile) {
   return sections.map((entry) => ({ ...entry, name: stringAt(names, entry.name) }));
 }
 
-/** A stripped binary has only its dynamic symbols. */
-export function* symbolsOf(read: ReadFile): Generator<{ name: string; address: number; size: number }> {
+interface ElfSymbol {
+  readonly name: string;
+  readonly address: number;
+}
+
+/**
+ * A stripped binary has only its dynamic symbols. `isWanted` selects symbols before their names are decoded, because
+ * Java's runtime has tens of thousands.
+ */
+export function* symbolsOf(read: ReadFile, isWanted = (_address: number, _size: number) => true): Generator<ElfSymbol> {
   const sections = sectionsOf(read);
   const table = sections.find(({ type }) => type === SHT_SYMTAB) ?? sections.find(({ type }) => type === SHT_DYNSYM);
   if (table === undefined) return;
@@ -92,7 +100,7 @@ export function* symbolsOf(read: ReadFile): Generator<{ name: string; address: n
   const entries = read(table.offset, table.size);
   for (let offset = 0; offset + symbol.size <= entries.length; offset += symbol.size) {
     const { nameOffset, address, size } = symbol.decode(entries, offset);
-    yield { name: stringAt(names, nameOffset), address, size };
+    if (isWanted(address, size)) yield { name: stringAt(names, nameOffset), address };
   }
 }
 
