@@ -487,12 +487,21 @@ describeLinux('defineClient', ['node'], () => {
     expect(outcomeOf(run({ exec: 'node client.mjs' }, '', { faults: [offline] }))).toBe('passed');
   });
 
-  it.each([
-    ['first', { crash: 'c2', restart: '10ms' }],
-    ['later', { disconnect: 'c2', for: '10ms' }],
-  ])('reports nothing of a room from which it is removed during a %s login', (_, fault) => {
+  const removedInLogin = (fault: object) => {
     const keys = { ...removalAt('1s'), faults: [{ at: '100ms', ...fault }] };
-    expect(outcomeOf(run({ run: './client.mjs' }, 'changes leaks slow-login subscribes-at-once', keys))).toBe('passed');
+    return run({ run: './client.mjs' }, 'changes leaks slow-login subscribes-at-once', keys);
+  };
+
+  it('reports nothing of a room from which it is removed during a later login', () => {
+    expect(outcomeOf(removedInLogin({ disconnect: 'c2', for: '10ms' }))).toBe('passed');
+  });
+
+  // A process learns of its removal only after its first login.
+  it('leaves a leak undecided if it is removed during its first login', () => {
+    expect(removedInLogin({ crash: 'c2', restart: '10ms' })).toMatchObject({
+      findings: [],
+      questions: [{ kind: 'undecided', remedy: 'send a message before the removal' }],
+    });
   });
 
   it.each(

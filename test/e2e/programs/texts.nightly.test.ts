@@ -46,14 +46,14 @@ async function outcomeOf(name: string, file: string) {
 }
 
 const chaos = { chaos: [], heal: { within: '10s' } };
-const warning = { verdict: 'inconclusive', questions: [{ kind: 'no-effect' }], passes: true };
+const refusal = { verdict: 'passed', questions: [], passes: true };
 const failure = { verdict: 'failed', passes: false };
 
 it.each(
   inRotation(5, [
-    ['response.writeHead(413).end()', { passes: true }],
-    ['request.socket.destroy()', warning],
-    ['undefined', warning],
+    ['response.writeHead(413).end()', refusal],
+    ['request.socket.destroy()', refusal],
+    ['undefined', failure],
     ['response.end()', failure],
     ['process.exit(1)', failure],
   ]),
