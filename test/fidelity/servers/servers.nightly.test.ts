@@ -60,7 +60,9 @@ const withoutDiskErrors = '[network, disconnects, deploys, crashes, power-loss, 
 /** `chaos` has the fault classes that the server claims to survive. RabbitMQ boots too slowly for a test plan. */
 const clients = [
   { name: 'mongodb', needs: ['mongod'], chaos: 'everything' },
-  { name: 'nats', needs: nats, chaos: withoutDiskErrors },
+  // NATS 2.10.28 loses a message if its leader wakes from a pause. The deposed leader acknowledges a retry as a
+  // duplicate, and then truncates the uncommitted original. The class `clocks` has such pauses.
+  { name: 'nats', needs: nats, chaos: '[network, disconnects, deploys, crashes, power-loss]' },
   { name: 'postgres', needs: ['postgres'], chaos: 'everything' },
   { name: 'kafka', needs: kafka, chaos: withoutDiskErrors },
   { name: 'mosquitto', needs: ['mosquitto'], chaos: '[network, disconnects, deploys, clocks]' },
