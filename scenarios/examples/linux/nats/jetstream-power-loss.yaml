@@ -14,6 +14,6 @@ workload: { broadcasts: 20, every: 500ms }
 heal: { within: 15s }
 faults:
   # With `crash: nats`, nothing is lost.
-  - { at: 7s, power-loss: [nats1, nats2, nats3], restart: 1s }
+  - { at: 7s, power-loss: [nats1, nats2, nats3], loses: all, restart: 1s }
 # After the loss, a client resumes from a position that new messages reuse, and skips them.
 expect: { violated: [lost, not-delivered] }
