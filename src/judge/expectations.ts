@@ -47,9 +47,11 @@ export interface UnmetExpectation {
   readonly found: number;
   readonly wanted: number;
   readonly ofPpm: number;
+  /** For a `fault-rule`: the role that the fault targets, if no node has that role. */
+  readonly missingRole?: string | undefined;
 }
 
-export function questionOfUnmet({ kind, name, found, wanted }: UnmetExpectation): OpenQuestion {
+export function questionOfUnmet({ kind, name, found, wanted, missingRole }: UnmetExpectation): OpenQuestion {
   const allowMiss = 'to allow this, add `at-least: 0` to the fault';
   switch (kind) {
     case 'deliveries':
@@ -80,7 +82,11 @@ export function questionOfUnmet({ kind, name, found, wanted }: UnmetExpectation)
     case 'sometimes':
       return unmet(`"${name}" never happened`, 'to allow this, remove it from `sometimes`');
     case 'fault-rule':
-      return unmet(`fault "${name}" never happened`, allowMiss);
+      if (missingRole === undefined) return unmet(`fault "${name}" never happened`, allowMiss);
+      return unmet(
+        `fault "${name}" never happened, because this system has no ${missingRole}`,
+        'give the fault another target, such as `node`',
+      );
     case 'outside-model':
       return unmet(
         `fault "${name}" is outside the model, and did not happen: too many nodes would be down or recovering`,

@@ -164,6 +164,7 @@ function unmetOf(execution: Execution, gaps: Pick<RunCounts, 'isSilent' | 'isPer
     faults: simulator.counters.all,
     sometimes: statistics.sometimesCounts,
     nemesis,
+    nodes: simulator.participantsAndUsers,
   });
 }
 

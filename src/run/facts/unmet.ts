@@ -7,9 +7,11 @@
 import type { ChangeKind } from '../../contract/index.ts';
 import { allRunsPpm, anyRunPpm, type UnmetExpectation } from '../../judge/index.ts';
 import { catalogue, classOfFault, randomFaultRates } from '../../scenario/fault-catalogue.ts';
+import type { FaultTarget } from '../../scenario/faults/control.ts';
 import { type FailingNode, mayAnyFail, mayFail } from '../../scenario/faults/faulty-nodes.ts';
 import { kindOf } from '../../scenario/faults/index.ts';
-import { isRepeated, type Scenario } from '../../scenario/index.ts';
+import { isOfRole } from '../../scenario/faults/target-resolver.ts';
+import { isRepeated, type Scenario, type ScheduledFault, targetsOf } from '../../scenario/index.ts';
 import { ruleName } from '../../simulator/random/index.ts';
 import type { Nemesis } from '../nemesis/nemesis.ts';
 import type { ChangeCounts } from '../result.ts';
@@ -34,6 +36,7 @@ export interface RunCounts {
   readonly faults: ReadonlyMap<string, number>;
   readonly sometimes: ReadonlyMap<string, number>;
   readonly nemesis: Pick<Nemesis, 'rules' | 'faultCounts' | 'labels' | 'rulesOutsideModel'>;
+  readonly nodes: readonly Pick<FaultTarget, 'spec'>[];
 }
 
 /** A fault that the scenario configures, and that should therefore happen. */
@@ -43,6 +46,7 @@ interface ConfiguredFault {
   readonly found: number;
   /** Whether the fault is random, so that a single run may not have it. */
   readonly isRandom: boolean;
+  readonly rule?: ScheduledFault;
 }
 
 /** Everything that the scenario requires and this run did not show. */
@@ -74,8 +78,11 @@ export function unmetExpectations(scenario: Scenario, runCounts: RunCounts): rea
   // If this run had any configured fault, a probabilistic fault may be absent from it, and needs to occur only in some
   // run of the batch. A run with no fault at all has not tested fault tolerance, so it gets no such allowance.
   const hasFaults = configured.some(({ found }) => found > 0);
-  for (const { kind, name, found, isRandom } of configured) {
-    require(kind, name, found, 1, isRandom && hasFaults ? anyRunPpm : allRunsPpm);
+  for (const { kind, name, found, isRandom, rule } of configured) {
+    if (found > 0) continue;
+    const ofPpm = isRandom && hasFaults ? anyRunPpm : allRunsPpm;
+    const missingRole = rule && missingRoleOf(rule, runCounts.nodes);
+    unmet.push({ kind, name, found, wanted: 1, ofPpm, ...(missingRole && { missingRole }) });
   }
   for (const [rule, { atLeast }] of rules.entries()) {
     if (atLeast !== undefined) {
@@ -86,6 +93,16 @@ export function unmetExpectations(scenario: Scenario, runCounts: RunCounts): rea
     require('at-least', name, runCounts.faults.get(name) ?? 0, count, ofPpm);
   }
   return unmet;
+}
+
+/** The first role that the rule hits or waits for, and that no node has. */
+function missingRoleOf(rule: ScheduledFault, nodes: RunCounts['nodes']): string | undefined {
+  return targetsOf(rule)
+    .flatMap(([target]) => {
+      if (target.kind === 'minority' || target.kind === 'majority') return 'replica' as const;
+      return 'role' in target ? target.role : [];
+    })
+    .find((role) => !nodes.some((node) => isOfRole(node, role)));
 }
 
 /** Counts the faults of a rule. A fault of a tab or a handler counts only if the client has confirmed it. */
@@ -112,7 +129,8 @@ function configuredFaults(scenario: Scenario, runCounts: RunCounts): readonly Co
     const isInPhase = rule >= scenario.faults.length && !isInStartup;
     if (atLeast?.count === 0 || isInPhase) continue;
     const kind = nemesis.rulesOutsideModel.has(rule) ? 'outside-model' : 'fault-rule';
-    configured.push({ kind, name: ruleName(id), found: countOfRule(rule, runCounts), isRandom: isRepeated(timing) });
+    const found = countOfRule(rule, runCounts);
+    configured.push({ kind, name: ruleName(id), found, isRandom: isRepeated(timing), rule: action });
   }
   const addNamed = (name: string, found: number, isRandom: boolean) => {
     if (scenario.atLeast[name]?.count !== 0) configured.push({ kind: 'fault-setting', name, found, isRandom });

@@ -41,6 +41,7 @@ export const unmetSchema = z.object({
   found: z.number(),
   wanted: z.number(),
   ofPpm: countSchema,
+  missingRole: z.string().optional(),
 } satisfies FieldsOf<UnmetExpectation>);
 
 export const guaranteesSchema = z.object({

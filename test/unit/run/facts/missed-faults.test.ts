@@ -37,16 +37,30 @@ function under(act: FaultAction) {
 
 describe('a run whose fault hits no node is inconclusive', () => {
   it.each(acts)('$verb', (act) => {
+    const lacksRole = 'target' in act && act.target === nobody;
+    const [cause, remedy] = lacksRole
+      ? [', because this system has no gateway', 'another target']
+      : ['', 'at-least: 0'];
     expect(under(act)).toMatchObject({
       verdict: 'inconclusive',
       questions: [
         {
-          reason: expect.stringMatching(/^fault ".*" never happened$/),
-          remedy: expect.stringContaining('at-least: 0'),
+          reason: expect.stringMatching(`^fault ".*" never happened${cause}$`),
+          remedy: expect.stringContaining(remedy),
         },
       ],
     });
   });
+});
+
+it.each([
+  ['chat-server', '{ at: 100ms, partition: { between: [clients, gateways] }, for: 1s }', 'gateway'],
+  ['chat-server', '{ after: { synced: gateway }, crash: replica }', 'gateway'],
+  ['uniform-reliable', '{ at: 100ms, pause: majority, for: 1s }', 'replica'],
+  ['uniform-reliable', '{ every: 100ms, crash: server }', 'server'],
+])('%s with the fault %s is said to have no %s', (protocol, fault, role) => {
+  const { questions } = outcome(`protocol: ${protocol}, faults: [${fault}]`);
+  expect(questions).toMatchObject([{ reason: expect.stringMatching(`because this system has no ${role}$`) }]);
 });
 
 it('a fault that waits for the leader hits the only replica, although the protocol reports no leaders', () => {

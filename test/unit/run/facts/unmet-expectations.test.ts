@@ -15,6 +15,7 @@ describe('unmet expectations', () => {
     isSilent: false,
     faults: new Map(),
     sometimes: new Map(),
+    nodes: [],
     nemesis: { rules: [], faultCounts: [], labels: [], rulesOutsideModel: new Set<number>() },
   };
   const told = (broadcasts: number, rejected: number) =>
