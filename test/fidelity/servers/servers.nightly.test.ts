@@ -17,9 +17,13 @@ import { temporaryFolder } from '../../support/temporary-folder.ts';
 import { describeLinux } from '../linux/compare.ts';
 import { describeServer, type Server, scenarioOf } from './suite.ts';
 
+/**
+ * Before 2.11, NATS loses a message if its leader wakes from a pause. The deposed leader acknowledges a retry as a
+ * duplicate, and then truncates the uncommitted original.
+ */
 function whyNatsIsTooOld(): string | undefined {
   const version = execFileSync(findBinary('nats-server', '.')!, ['--version'], { encoding: 'utf8' }).trim();
-  return /\bv(1\.|2\.\d\.)/.test(version) ? `sync_interval needs NATS 2.10 or newer, found ${version}` : undefined;
+  return /\bv(1|2\.\d|2\.10)\./.test(version) ? `needs NATS 2.11 or newer, found ${version}` : undefined;
 }
 
 function whyKafkaIsMissing(): string | undefined {
@@ -60,9 +64,7 @@ const withoutDiskErrors = '[network, disconnects, deploys, crashes, power-loss, 
 /** `chaos` has the fault classes that the server claims to survive. RabbitMQ boots too slowly for a test plan. */
 const clients = [
   { name: 'mongodb', needs: ['mongod'], chaos: 'everything' },
-  // NATS 2.10.28 loses a message if its leader wakes from a pause. The deposed leader acknowledges a retry as a
-  // duplicate, and then truncates the uncommitted original. The class `clocks` has such pauses.
-  { name: 'nats', needs: nats, chaos: '[network, disconnects, deploys, crashes, power-loss]' },
+  { name: 'nats', needs: nats, chaos: withoutDiskErrors },
   { name: 'postgres', needs: ['postgres'], chaos: 'everything' },
   { name: 'kafka', needs: kafka, chaos: withoutDiskErrors },
   { name: 'mosquitto', needs: ['mosquitto'], chaos: '[network, disconnects, deploys, clocks]' },
