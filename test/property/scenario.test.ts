@@ -93,7 +93,8 @@ expect: { violated: [persisted] }
 function outcome(text: string, set: readonly string[] = []): 'good' | 'bad' {
   const result = parseScenario(text, 'x.yaml', names, { set });
   if (!('errors' in result)) return 'good';
-  const lines = text.replace(/^\uFEFF/, '').split('\n');
+  // In YAML a lone carriage return ends a line too.
+  const lines = text.replace(/^\uFEFF/, '').split(/\r(?!\n)|\n/);
   expect(result.errors.length).toBeGreaterThan(0);
   for (const { file, line, column, message } of result.errors) {
     expect(message).not.toBe('');
@@ -120,7 +121,7 @@ describe('the parser', () => {
       fc.property(fc.string({ unit: 'binary', maxLength: 60 }), (text) => {
         outcome(text);
       }),
-      { numRuns: runs(300) },
+      { numRuns: runs(300), examples: [['\r\u000e']] },
     );
   });
 
