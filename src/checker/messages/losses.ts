@@ -386,7 +386,8 @@ export class LossCheck {
     const waitsUntilEnd = reason === 'unfinished' && checksLatency;
     if (seq === undefined && !waitsUntilEnd) return false;
     const atUs = seq === undefined ? nowUs : timeOf(seq);
-    return atUs !== undefined && this.#latency.check({ message, receiver, seq, atUs }, anomalies);
+    if (atUs === undefined) return false;
+    return this.#latency.check({ message, receiver, candidates: miss.receivers, seq, atUs }, anomalies);
   }
 
   #addExemption(miss: Miss, exemption: Exemption, { anomalies, ledger, onExempted }: LossAccounts): void {

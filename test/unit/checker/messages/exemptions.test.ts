@@ -255,6 +255,24 @@ it('counts a queue as recovered once a job has arrived, and its idle consumers a
   expect(check(options, ...history, at(81, 'a subscribed')).counts.violated.lost).toBe(1);
 });
 
+it('does not call an undelivered job late while any worker that may hold it has not recovered', () => {
+  const options = { ...queue, ...withinASecond };
+  const job = (seconds: number, id: string, worker: string) => [
+    ...acknowledged(seconds, id),
+    ...at(seconds + 0.1, `${worker} delivered ${id}`),
+  ];
+  const history = [
+    at(2, 'c joined; c subscribed'),
+    fault(70, 80, { scope: 'network' }),
+    job(90, 'one', 'a'),
+    job(91, 'two', 'b'),
+    acknowledged(100),
+    fault(103, 104),
+  ];
+  expect(check(options, ...history).counts.violated.late).toBeUndefined();
+  expect(check(options, ...history, job(92, 'three', 'c')).counts.violated.late).toBe(1);
+});
+
 it('counts the backlog of other rooms as progress', () => {
   const older = at(99, 'a joined in side; b joined in side; a broadcast older in side');
   expect(outcome({}, older, acknowledged(100), arrives(150, 'older'), arrives(200))).toBe('passed');
