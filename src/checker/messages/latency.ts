@@ -14,8 +14,8 @@ import { type MessageRecord, nameOfMessage, never, type Receiver } from './recor
 export interface DeliveryWait {
   readonly message: MessageRecord;
   readonly receiver: Receiver;
-  /** For a job that no consumer has got: all that may get it. `receiver` is one of them. */
-  readonly candidates?: readonly Receiver[];
+  /** All receivers that may hold an undelivered message. Only a queue has several, and `receiver` is one of them. */
+  readonly possibleHolders?: readonly Receiver[];
   readonly seq: number | undefined;
   readonly atUs: number;
 }
@@ -105,7 +105,7 @@ export class LatencyCheck {
     const { message, atUs } = wait;
     const path = this.#pathOf(wait);
     const sentUs = defined(message.sentUs, 'the time of sending');
-    const ownPath = { message, receivers: wait.candidates ?? [wait.receiver] };
+    const ownPath = { message, receivers: wait.possibleHolders ?? [wait.receiver] };
     const fault = faults.find(path, (each) => {
       if (each.isCommand) return false;
       const isOfConsumer = each.scope === 'client' && !faults.hits(each, message.sender);

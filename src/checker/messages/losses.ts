@@ -387,7 +387,7 @@ export class LossCheck {
     if (seq === undefined && !waitsUntilEnd) return false;
     const atUs = seq === undefined ? nowUs : timeOf(seq);
     if (atUs === undefined) return false;
-    return this.#latency.check({ message, receiver, candidates: miss.receivers, seq, atUs }, anomalies);
+    return this.#latency.check({ message, receiver, possibleHolders: miss.receivers, seq, atUs }, anomalies);
   }
 
   #addExemption(miss: Miss, exemption: Exemption, { anomalies, ledger, onExempted }: LossAccounts): void {

@@ -46,7 +46,7 @@ interface ConfiguredFault {
   readonly found: number;
   /** Whether the fault is random, so that a single run may not have it. */
   readonly isRandom: boolean;
-  readonly rule?: ScheduledFault;
+  readonly action?: ScheduledFault;
 }
 
 /** Everything that the scenario requires and this run did not show. */
@@ -78,10 +78,10 @@ export function unmetExpectations(scenario: Scenario, runCounts: RunCounts): rea
   // If this run had any configured fault, a probabilistic fault may be absent from it, and needs to occur only in some
   // run of the batch. A run with no fault at all has not tested fault tolerance, so it gets no such allowance.
   const hasFaults = configured.some(({ found }) => found > 0);
-  for (const { kind, name, found, isRandom, rule } of configured) {
+  for (const { kind, name, found, isRandom, action } of configured) {
     if (found > 0) continue;
     const ofPpm = isRandom && hasFaults ? anyRunPpm : allRunsPpm;
-    const missingRole = rule && missingRoleOf(rule, runCounts.nodes);
+    const missingRole = action && missingRoleOf(action, runCounts.nodes);
     unmet.push({ kind, name, found, wanted: 1, ofPpm, ...(missingRole && { missingRole }) });
   }
   for (const [rule, { atLeast }] of rules.entries()) {
@@ -95,9 +95,9 @@ export function unmetExpectations(scenario: Scenario, runCounts: RunCounts): rea
   return unmet;
 }
 
-/** The first role that the rule hits or waits for, and that no node has. */
-function missingRoleOf(rule: ScheduledFault, nodes: RunCounts['nodes']): string | undefined {
-  return targetsOf(rule)
+/** The first role that the fault hits or waits for, and that no node has. */
+function missingRoleOf(action: ScheduledFault, nodes: RunCounts['nodes']): string | undefined {
+  return targetsOf(action)
     .flatMap(([target]) => {
       if (target.kind === 'minority' || target.kind === 'majority') return 'replica' as const;
       return 'role' in target ? target.role : [];
@@ -130,7 +130,7 @@ function configuredFaults(scenario: Scenario, runCounts: RunCounts): readonly Co
     if (atLeast?.count === 0 || isInPhase) continue;
     const kind = nemesis.rulesOutsideModel.has(rule) ? 'outside-model' : 'fault-rule';
     const found = countOfRule(rule, runCounts);
-    configured.push({ kind, name: ruleName(id), found, isRandom: isRepeated(timing), rule: action });
+    configured.push({ kind, name: ruleName(id), found, isRandom: isRepeated(timing), action });
   }
   const addNamed = (name: string, found: number, isRandom: boolean) => {
     if (scenario.atLeast[name]?.count !== 0) configured.push({ kind: 'fault-setting', name, found, isRandom });
