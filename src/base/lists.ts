@@ -12,15 +12,9 @@ export function lastOf<Item>(items: readonly Item[]): Item {
 
 type Group<Item> = [Item, ...Item[]];
 
+/** The groups in the order of their first items. Unlike those of `Map.groupBy`, their type says that none is empty. */
 export function groupBy<Item>(items: readonly Item[], keyOf: (item: Item) => unknown): readonly Group<Item>[] {
-  const groups = new Map<unknown, Group<Item>>();
-  for (const item of items) {
-    const key = keyOf(item);
-    const group = groups.get(key);
-    if (group === undefined) groups.set(key, [item]);
-    else group.push(item);
-  }
-  return [...groups.values()];
+  return [...Map.groupBy(items, (item) => keyOf(item)).values()] as Group<Item>[];
 }
 
 /** Returns up to `maxCount` evenly spaced items, which include the last one. */

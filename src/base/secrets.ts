@@ -5,7 +5,6 @@
  */
 
 import { passwordsIn } from './logins.ts';
-import { getOrCreate } from './maps.ts';
 import { namedCredentialsIn } from './named-credentials.ts';
 import { groupsIn, type OffsetRange, ValueSearch } from './value-search.ts';
 import { wireCredentialsIn } from './wire-credentials.ts';
@@ -123,7 +122,7 @@ const maskers = new WeakMap<Secrets, Masker>();
 
 /** `secrets` is undefined for a protocol without credentials, and with `--show-secrets`. */
 export function masked<Value>(secrets: Secrets | undefined, value: Value): Value {
-  return secrets === undefined ? value : getOrCreate(maskers, secrets, () => new Masker(secrets)).mask(value);
+  return secrets === undefined ? value : maskers.getOrInsertComputed(secrets, () => new Masker(secrets)).mask(value);
 }
 
 /** Masks only the logins, and only at the start of the bytes. */

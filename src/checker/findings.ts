@@ -2,7 +2,6 @@
 
 import { defined } from '../base/assert.ts';
 import { itemAt } from '../base/lists.ts';
-import { getOrCreate } from '../base/maps.ts';
 import { idOfKey } from '../contract/finding-key.ts';
 import { isLivenessKind } from '../contract/guarantees.ts';
 import type { MessageId, Violation } from '../contract/index.ts';
@@ -100,7 +99,7 @@ export class ViolationLog {
   }
 
   #seenOf({ property, check, key }: Violation) {
-    return getOrCreate(this.#seen, `${property}/${check} ${idOfKey(key)}`, () => ({
+    return this.#seen.getOrInsertComputed(`${property}/${check} ${idOfKey(key)}`, () => ({
       keys: new Set<string>(),
       messages: new Set<MessageId>(),
     }));
@@ -134,7 +133,9 @@ export function mergeViolations<Found extends Violation & Circumstances>(
   for (const violation of violations) {
     const { key, property, check, test, faults, causedBy } = violation;
     const cause = causedBy && `${idOfKey(causedBy.key)} ${causedBy.isCertain}`;
-    getOrCreate(groups, `${idOfKey(key)} ${property}/${check} ${cause} ${test} ${faults}`, () => []).push(violation);
+    groups
+      .getOrInsertComputed(`${idOfKey(key)} ${property}/${check} ${cause} ${test} ${faults}`, () => [])
+      .push(violation);
   }
   const merged = Array.from(groups.values(), (group) => {
     const first = firstOf(group);

@@ -1,6 +1,5 @@
 /** Finds the first event in which two executions of a run differ, and describes it. */
 
-import { getOrCreate } from '../base/maps.ts';
 import { nodeNamerOf, type RunDetails, runCase } from '../run/index.ts';
 import type { DescribedEvent, FirstDifference } from '../run/non-determinism.ts';
 import type { RunOptions } from '../run/options.ts';
@@ -100,7 +99,7 @@ function traceWindow(run: Execute, { after, by }: EventWindow, described?: Event
       atUs: entry.atUs,
       text: describeEvent(entry, nodeNamerOf(details)),
     };
-    getOrCreate(descriptions, entry.event, () => []).push(description);
+    descriptions.getOrInsertComputed(entry.event, () => []).push(description);
   }
   const { events, digest, checkpoints } = details;
   return { events, digest, checkpoints, descriptions };

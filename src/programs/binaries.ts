@@ -1,7 +1,6 @@
 /** Finds a program's binaries on the real machine: those of `exec`, `setup`, `ready` and `commands`. */
 import { closeSync, existsSync, openSync, readdirSync, readFileSync, readSync, realpathSync, statSync } from 'node:fs';
 import { basename, delimiter, dirname, isAbsolute, join, resolve } from 'node:path';
-import { getOrCreate } from '../base/maps.ts';
 import { simpleCommandsOf } from '../scenario/command.ts';
 import { debianPackages } from '../scenario/packages.ts';
 import type { ProgramPlan } from '../scenario/types.ts';
@@ -74,7 +73,7 @@ export function sameBinaryOnPath(binary: string): string | undefined {
     .filter((other) => realpathSync(other) !== realpathSync(binary))
     .filter((other) => statSync(other).size === statSync(binary).size)
     .find((other) =>
-      getOrCreate(equalPairs, `${binary}\0${other}`, () => readFileSync(other).equals(readFileSync(binary))),
+      equalPairs.getOrInsertComputed(`${binary}\0${other}`, () => readFileSync(other).equals(readFileSync(binary))),
     );
 }
 

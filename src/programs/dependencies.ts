@@ -2,7 +2,6 @@
  * Which servers a server depends on: those that it connects to, starts after, or reads the files of, and all that these
  * depend on. Instances of one program that talk depend on each other, because either may have opened the connection.
  */
-import { getOrCreate } from '../base/maps.ts';
 import type { NodeId } from '../contract/index.ts';
 
 export class Dependencies {
@@ -18,8 +17,8 @@ export class Dependencies {
     const program = this.#programsOfServers.get(node);
     const other = this.#programsOfServers.get(dependency);
     if (program === undefined || other === undefined) return;
-    getOrCreate(this.#direct, node, () => new Set()).add(dependency);
-    if (program === other) getOrCreate(this.#direct, dependency, () => new Set()).add(node);
+    this.#direct.getOrInsertComputed(node, () => new Set()).add(dependency);
+    if (program === other) this.#direct.getOrInsertComputed(dependency, () => new Set()).add(node);
   }
 
   /** Includes the server itself. */

@@ -2,7 +2,6 @@
 
 import { defined } from '../base/assert.ts';
 import { groupBy, itemAt } from '../base/lists.ts';
-import { getOrCreate } from '../base/maps.ts';
 import type { NodeId, Violation } from '../contract/index.ts';
 import { allowedExitProperty, type ExitRule, type JudgedExits, type ProgramExit } from '../simulator/diagnosis.ts';
 import type { Diagnosis, NodeOutput, RealUsage, Remarks, RootCause, Symptom } from '../simulator/index.ts';
@@ -246,7 +245,10 @@ export class ProgramDiagnosis implements Diagnosis {
     for (const { id, name, status } of suspects) {
       for (const connection of status.connections().filter(({ isOutgoing }) => isOutgoing)) {
         const peer = defined(this.#nodes[connection.peer - 1], 'the peer');
-        const ids = getOrCreate(idsByNode, peer.id, () => new Set(peer.status.connections().map((each) => each.id)));
+        const ids = idsByNode.getOrInsertComputed(
+          peer.id,
+          () => new Set(peer.status.connections().map((each) => each.id)),
+        );
         if (ids.has(connection.id)) continue;
         const reason = `${name} has a half-open connection to ${peer.name}`;
         return { cause: 'dead-connection', nodes: [id, peer.id], reason };

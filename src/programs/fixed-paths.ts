@@ -5,7 +5,6 @@
 import { readdirSync, realpathSync } from 'node:fs';
 import { basename, dirname, join, relative } from 'node:path';
 import { contains } from '../base/files/folders.ts';
-import { getOrCreate } from '../base/maps.ts';
 import { basePythonOf, isScript, sameBinaryOnPath } from './binaries.ts';
 import { installationOf, isSystemFile } from './linux/files/system-layer.ts';
 import { type MovedFiles, orUndefined } from './machine/files/source-tree.ts';
@@ -65,7 +64,7 @@ function moveScript(path: string, rootsByFolder: Map<string, string>): MovedComm
   const entry = entryInOwnPrefix(path);
   // The scripts of a distribution name the paths at which it installs them on every machine.
   if (entry === undefined || isSystemFile(real)) return undefined;
-  const root = getOrCreate(rootsByFolder, dirname(entry), () => rootOf(path));
+  const root = rootsByFolder.getOrInsertComputed(dirname(entry), () => rootOf(path));
   const command = movePrefix(path, entry, root);
   // Many scripts use `dirname $0`, which does not follow a link.
   return { ...command, searchFolder: dirname(command.file) };

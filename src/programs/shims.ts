@@ -5,7 +5,6 @@
 import { spawnSync } from 'node:child_process';
 import { readFileSync, realpathSync } from 'node:fs';
 import { basename, dirname, isAbsolute } from 'node:path';
-import { getOrCreate } from '../base/maps.ts';
 
 const timeoutMs = 10_000;
 const targets = new Map<string, { readonly path: string | undefined }>();
@@ -16,7 +15,7 @@ export function isShim(path: string): boolean {
 
 /** The result depends on `cwd`, because of files such as `.python-version`. Undefined if the manager does not answer. */
 export function targetOfShim(shim: string, cwd: string): string | undefined {
-  return getOrCreate(targets, `${shim}\0${cwd}`, () => ({ path: askManager(shim, cwd) })).path;
+  return targets.getOrInsertComputed(`${shim}\0${cwd}`, () => ({ path: askManager(shim, cwd) })).path;
 }
 
 function askManager(shim: string, cwd: string): string | undefined {

@@ -1,6 +1,5 @@
 /** The result of `tutti compare`: as the JSON of `--json`, and as a table that is made from that JSON. */
 import { groupBy, itemAt } from '../base/lists.ts';
-import { getOrCreate } from '../base/maps.ts';
 import { type Claim, claimsByGuarantee } from '../judge/claims.ts';
 import { isCoverageGap } from '../judge/verdict.ts';
 import type { RunResult } from '../run/index.ts';
@@ -272,7 +271,7 @@ function reasonLines(rows: readonly ProtocolJson[], verdict: CellJson['verdict']
   for (const { protocol, models } of rows) {
     for (const { name, claims } of models) {
       for (const { reason = '' } of Object.values(claims).filter((cell) => cell.verdict === verdict))
-        getOrCreate(placesByReason, reason, () => new Set()).add(`${protocol} under ${name}`);
+        placesByReason.getOrInsertComputed(reason, () => new Set()).add(`${protocol} under ${name}`);
     }
   }
   return [...placesByReason].map(([reason, places]) =>

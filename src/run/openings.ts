@@ -1,5 +1,4 @@
 /** Keeps the first writes on each connection, so that a later write can be decoded without those in between. */
-import { getOrCreate } from '../base/maps.ts';
 import type { NodeId } from '../contract/index.ts';
 import type { Opening } from '../simulator/index.ts';
 
@@ -16,7 +15,7 @@ export class Openings {
 
   add(connection: string, node: NodeId, bytes: Uint8Array): void {
     if (this.#keptBytes > maxBytes) return;
-    const writes = getOrCreate(this.#writes, connection, () => []);
+    const writes = this.#writes.getOrInsertComputed(connection, () => []);
     if (writes.length === maxWrites) return;
     // Copy the bytes, because a view would keep the whole send buffer alive.
     writes.push({ node, bytes: new Uint8Array(bytes.subarray(0, maxWriteBytes)) });

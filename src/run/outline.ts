@@ -4,7 +4,6 @@
  * traffic, timers or disk operations.
  */
 import { defined } from '../base/assert.ts';
-import { getOrCreate } from '../base/maps.ts';
 import { Queue } from '../base/queue.ts';
 import type { NodeId } from '../contract/index.ts';
 import { type EntryOf, isFault, isPacketEntry, type TraceEntry } from '../simulator/index.ts';
@@ -115,7 +114,7 @@ export class Outline {
   #addToKind(entry: TraceEntry): void {
     const kind = kindOf(entry);
     if (kind === undefined) return;
-    const kept = getOrCreate(this.#kinds, kind, (): EntriesOfKind => ({ queue: new Queue(), payloadBytes: 0 }));
+    const kept = this.#kinds.getOrInsertComputed(kind, (): EntriesOfKind => ({ queue: new Queue(), payloadBytes: 0 }));
     kept.queue.push({ nth: this.#count++, entry });
     kept.payloadBytes += payloadBytesOf(entry);
     while (kept.queue.length > maxOfKind.entries || kept.payloadBytes > maxOfKind.payloadBytes)
@@ -151,7 +150,7 @@ class UnreadWrites {
   readonly #streams = new Map<string, Queue<{ length: number; readonly isKept: boolean }>>();
 
   write({ node, detail }: SocketWrite, isKept: boolean): void {
-    const writes = getOrCreate(this.#streams, `${detail.connection} ${node}`, () => new Queue());
+    const writes = this.#streams.getOrInsertComputed(`${detail.connection} ${node}`, () => new Queue());
     writes.push({ length: detail.bytes.length, isKept });
   }
 

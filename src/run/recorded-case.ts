@@ -2,7 +2,6 @@
  * Turns a run into a case that lists each operation and fault with its time. Such a case needs no workload, test or
  * adversary, so its actions can be removed one by one.
  */
-import { getOrCreate } from '../base/maps.ts';
 import { overridesOf } from '../scenario/actions.ts';
 import { type Case, isRepeated, originOf, type RecordedFault, type RecordedOperation } from '../scenario/index.ts';
 import type { FaultChoice } from '../scenario/types.ts';
@@ -49,7 +48,9 @@ function withRecordedActions(execution: Execution, overrides: readonly Override[
     if (isReplacedByActions(decision)) continue;
     if (isOfFault(decision)) {
       const { fault, what, part } = decision;
-      getOrCreate(choices, faultName(fault), () => []).push({ what, ...(part !== undefined && { part }), value });
+      choices
+        .getOrInsertComputed(faultName(fault), () => [])
+        .push({ what, ...(part !== undefined && { part }), value });
     } else pins.push(override);
   }
   const nameOf = (id: number) => simulator.nodes[id]?.name ?? '';

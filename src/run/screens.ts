@@ -3,7 +3,6 @@
  */
 
 import { itemAt } from '../base/lists.ts';
-import { getOrCreate } from '../base/maps.ts';
 import { masked } from '../base/secrets.ts';
 import type { MessageId, NodeId, Violation } from '../contract/index.ts';
 import {
@@ -172,7 +171,9 @@ export function tracePages(options: RunOptions, from: StopPoint = { atUs: 0 }): 
     const start = (node: SimNode) => {
       if (node.spec.role !== 'client' || node.state === 'down' || recording.has(node)) return;
       recording.add(node);
-      simulator.withPage(node.id, (page) => page.startTrace((zip) => getOrCreate(zips, node.name, () => []).push(zip)));
+      simulator.withPage(node.id, (page) =>
+        page.startTrace((zip) => zips.getOrInsertComputed(node.name, () => []).push(zip)),
+      );
     };
     const begin = () => {
       hasBegun = true;

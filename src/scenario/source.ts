@@ -26,7 +26,6 @@ import {
 } from 'yaml';
 import { inputLimits } from '../base/limits.ts';
 import { itemAt } from '../base/lists.ts';
-import { getOrCreate } from '../base/maps.ts';
 import { errorAt, type ScenarioError, type SourceLocation } from './errors.ts';
 
 /** The path from the document's root to a value, as mapping keys and list indices. */
@@ -79,7 +78,7 @@ export class SourceDocument {
       const isCycle = isAlias(node) && this.#aliases.get(node)?.isInside === true;
       const target = this.#resolveAlias(node);
       if (isCycle || !isCollection(target)) return { values: 1, depth: 0 };
-      return getOrCreate(extents, target, () => {
+      return extents.getOrInsertComputed(target, () => {
         const children = target.items.map((item) => extentOf(isPair(item) ? item.value : item));
         return {
           values: children.reduce((sum, { values }) => sum + values, 1),
@@ -343,7 +342,10 @@ const keyIndexes = new WeakMap<YAMLMap, ReadonlyMap<string, number>>();
 function pairOf(map: YAMLMap, key: string | number): Pair | undefined {
   const text = String(key);
   if (map.items.length > 64) {
-    const index = getOrCreate(keyIndexes, map, () => new Map(map.items.map((pair, nth) => [keyText(pair), nth])));
+    const index = keyIndexes.getOrInsertComputed(
+      map,
+      () => new Map(map.items.map((pair, nth) => [keyText(pair), nth])),
+    );
     const pair = map.items[index.get(text) ?? -1];
     if (pair !== undefined && keyText(pair) === text) return pair;
   }

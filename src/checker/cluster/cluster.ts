@@ -3,7 +3,6 @@
  * invariants get each event before this class does, so they see the state from before the event.
  */
 
-import { getOrCreate } from '../../base/maps.ts';
 import { messageIdOf } from '../../contract/bytes/index.ts';
 import type { History, Message, NodeId, Operation, Property, RoomId } from '../../contract/index.ts';
 import type { Leaders } from '../leaders.ts';
@@ -63,7 +62,7 @@ export class ObservedCluster implements History, Property {
 
   /** Creates the log if there is none. */
   log(name: RoomId): RoomLog {
-    if (this.#latestLog.name !== name) this.#latestLog = getOrCreate(this.#logs, name, () => new RoomLog(name));
+    if (this.#latestLog.name !== name) this.#latestLog = this.#logs.getOrInsertComputed(name, () => new RoomLog(name));
     return this.#latestLog;
   }
 

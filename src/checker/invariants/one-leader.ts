@@ -1,6 +1,5 @@
 /** In each shard, at most one node leads in an epoch, even across restarts (Raft, figure 3: Election Safety). */
 
-import { getOrCreate } from '../../base/maps.ts';
 import type { NodeId } from '../../contract/index.ts';
 import type { Invariant, InvariantReporter } from './invariant.ts';
 
@@ -11,7 +10,7 @@ export const oneLeader: Invariant<'two-leaders', InvariantReporter<'two-leaders'
     const leaders = new Map<string, NodeId>();
     return {
       becameLeader(node, shard, epoch) {
-        const leader = getOrCreate(leaders, `${shard} ${epoch}`, () => node);
+        const leader = leaders.getOrInsert(`${shard} ${epoch}`, node);
         if (leader === node) return;
         const description = `${nameOf(node)} leads shard ${shard} in epoch ${epoch}, which ${nameOf(leader)} led before`;
         report('two-leaders', { description, nodes: [node, leader] });

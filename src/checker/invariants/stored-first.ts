@@ -3,7 +3,6 @@
  * storage of a server or a peer. A message may be stored in an encoding that tutti cannot read, so a missing copy proves
  * nothing. The violation is therefore reported when the late copy appears.
  */
-import { getOrCreate } from '../../base/maps.ts';
 import type { Message, MessageId, NodeId, Operation, Outcome, Property, RoomId } from '../../contract/index.ts';
 import type { CheckerFacts } from '../run-facts.ts';
 import { StableCopies } from '../stable-copies.ts';
@@ -121,7 +120,7 @@ export class StoredFirst implements Property {
 
   #tookEffect(messageId: MessageId, effect: Omit<Effect, 'atUs'>): void {
     if (this.#copies.hasAppeared(messageId)) {
-      getOrCreate(this.#checked, effect.room, () => []).push(messageId);
+      this.#checked.getOrInsertComputed(effect.room, () => []).push(messageId);
       return;
     }
     this.#uncheckedCount++;
@@ -131,7 +130,7 @@ export class StoredFirst implements Property {
   #reportLateCopy(messageId: MessageId, { check, node, room, atUs }: Effect, store: NodeId): void {
     const { nameOf, report } = this.#reporter;
     this.#uncheckedCount--;
-    getOrCreate(this.#checked, room, () => []).push(messageId);
+    this.#checked.getOrInsertComputed(room, () => []).push(messageId);
     this.#early.delete(messageId);
     const effect =
       check === 'delivered-before-stored'

@@ -2,7 +2,6 @@
 
 import { defined } from '../../base/assert.ts';
 import { itemAt } from '../../base/lists.ts';
-import { getOrCreate } from '../../base/maps.ts';
 import type { FindingKind, MessageId, NodeId, RoomId, Violation, ViolationDetails } from '../../contract/index.ts';
 import { type MessageCheck, messageChecks } from './checks.ts';
 import type { ExemptionReason } from './exemptions.ts';
@@ -88,7 +87,7 @@ export class Anomalies {
     this.failedChecks.add(anomaly.check);
     if (this.#sightings.length < maxSightings) this.#sightings.push(anomaly);
     const { kind } = messageChecks[anomaly.check];
-    const byMessage = getOrCreate(this.#violated, kind, () => new Map<MessageId, readonly Anomaly[]>());
+    const byMessage = this.#violated.getOrInsertComputed(kind, () => new Map<MessageId, readonly Anomaly[]>());
     const known = byMessage.get(anomaly.message.id) ?? [];
     const maxCount = repeatedKinds.has(kind) ? maxPerMessage : 1;
     const rivals = known.filter((each) => claimOf(each) === claimOf(anomaly));
@@ -106,8 +105,8 @@ export class Anomalies {
 
   /** Counts an anomaly that is not reported as a violation, with the reason why. */
   exempt(kind: FindingKind, { id }: MessageName, reason: ExemptionReason): void {
-    const byReason = getOrCreate(this.#exempted, kind, () => new Map<ExemptionReason, Set<MessageId>>());
-    getOrCreate(byReason, reason, () => new Set()).add(id);
+    const byReason = this.#exempted.getOrInsertComputed(kind, () => new Map<ExemptionReason, Set<MessageId>>());
+    byReason.getOrInsertComputed(reason, () => new Set()).add(id);
   }
 
   withdrawExemptions(kind: FindingKind, id: MessageId): void {

@@ -8,7 +8,6 @@
  * 3. m2 is acknowledged. To that server, m1 looks two days old, and m2 looks new.
  * 4. But if another server with a correct clock has timestamped m2, then m2 looks two days old too.
  */
-import { getOrCreate } from '../../base/maps.ts';
 import type { NodeId } from '../../contract/index.ts';
 import type { Contacts } from './contacts.ts';
 import type { Interval, MessageRecord } from './records.ts';
@@ -39,7 +38,7 @@ export class ClockSteps<Step extends Interval> {
 
   /** `byUs` is negative for a step back. */
   add(server: NodeId, step: Step, byUs: number): void {
-    const readings = getOrCreate(this.#byServer, server, () => []);
+    const readings = this.#byServer.getOrInsertComputed(server, () => []);
     readings.push({ step, offsetUs: (readings.at(-1)?.offsetUs ?? 0) + byUs });
   }
 

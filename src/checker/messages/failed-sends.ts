@@ -5,7 +5,6 @@
  *   excuses it, because a healthy service has a rate limit and a size limit.
  * - A send that fails later has waited in vain. A hold or a stated capacity excuses that, and a refusal too.
  */
-import { getOrCreate } from '../../base/maps.ts';
 import type { NodeId } from '../../contract/index.ts';
 import type { HistoryPosition } from './events.ts';
 import type { HoldPeriods } from './holds.ts';
@@ -63,7 +62,7 @@ export class FailedSends {
     const isContended = () =>
       this.#holds.wasActive(message.sentSeq, seq) || this.#options.wasAtCapacitySince?.(message.sentUs ?? 0) === true;
     if (!isRefused && !isContended()) return;
-    const ofSender = getOrCreate(this.#excused, message.sender, () => new Map<MessageRecord, ExcusedFailure>());
+    const ofSender = this.#excused.getOrInsertComputed(message.sender, () => new Map<MessageRecord, ExcusedFailure>());
     ofSender.set(message, { reason: isRefused ? 'refused' : 'contention', atUs });
   }
 

@@ -9,7 +9,6 @@
 
 import { assert } from '../../base/assert.ts';
 import { itemAt, partitionPoint } from '../../base/lists.ts';
-import { getOrCreate } from '../../base/maps.ts';
 import type { MessageId, NodeId } from '../../contract/index.ts';
 import { ClockSteps } from './clock-steps.ts';
 import { Contacts } from './contacts.ts';
@@ -174,7 +173,7 @@ export class FaultLog {
 
   #listFor({ scope, node, hitsAllUsers }: FaultPlace): Fault[] {
     if (scope !== 'client') return this.#shared;
-    return getOrCreate(hitsAllUsers ? this.#byMachine : this.#byClient, node, () => []);
+    return (hitsAllUsers ? this.#byMachine : this.#byClient).getOrInsertComputed(node, () => []);
   }
 
   /** Returns the faults of a client, including those that hit its whole machine. */

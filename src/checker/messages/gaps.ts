@@ -1,7 +1,6 @@
 /** Finds the messages that a client never got while it was a member of a room, and the delivery that skipped each. */
 import { defined } from '../../base/assert.ts';
 import { itemAt } from '../../base/lists.ts';
-import { getOrCreate } from '../../base/maps.ts';
 import { descendantsOf } from './order-graph.ts';
 import {
   type MessageCheckerOptions,
@@ -63,7 +62,7 @@ export class GapFinder {
     const find = () =>
       undelivered ? this.#explain(receiver, undelivered.of(receiver, this.#room)) : this.#find(receiver);
     const { range } = deliveries;
-    return range === undefined ? find() : getOrCreate(this.#byRange, range, find);
+    return range === undefined ? find() : this.#byRange.getOrInsertComputed(range, find);
   }
 
   /** Finds the deliveries that have skipped the messages. The receiver must get all messages of the room. */

@@ -4,7 +4,6 @@
  * recovery, it must have all expected messages from its oldest entry onward.
  */
 import { countTimes, itemAt } from '../../base/lists.ts';
-import { getOrCreate } from '../../base/maps.ts';
 import type { NodeId } from '../../contract/index.ts';
 import type { Anomalies, Anomaly } from './anomalies.ts';
 import { findEffect, mayHaveEffectBy } from './causality.ts';
@@ -169,8 +168,8 @@ export class ListCheck {
   }
 
   #listOf(room: RoomRecord, node: NodeId): VisibleList {
-    const lists = getOrCreate(this.#lists, room, () => new Map<NodeId, VisibleList>());
-    return getOrCreate(lists, node, () => new VisibleList());
+    const lists = this.#lists.getOrInsertComputed(room, () => new Map<NodeId, VisibleList>());
+    return lists.getOrInsertComputed(node, () => new VisibleList());
   }
 
   /**

@@ -6,7 +6,6 @@
 
 import { assert } from '../../base/assert.ts';
 import { itemAt } from '../../base/lists.ts';
-import { getOrCreate } from '../../base/maps.ts';
 import { allowsMissedMessages, type NodeId } from '../../contract/index.ts';
 import type { Anomalies } from './anomalies.ts';
 import { deletionOf } from './changes.ts';
@@ -82,7 +81,7 @@ export class LossCheck {
   }
 
   exempt(message: MessageRecord, node: NodeId): void {
-    getOrCreate(this.#exempt, message, () => new Set()).add(node);
+    this.#exempt.getOrInsertComputed(message, () => new Set()).add(node);
   }
 
   /** Stops waiting for the message. For the receivers that still lack it, no later fault can exempt the loss. */
@@ -442,7 +441,7 @@ export class LossCheck {
     const { guarantees, nameOfNode, isOutsideModel, faults } = this.#facts;
     if (allowsMissedMessages(guarantees) || room.unanswered.size === 0) return;
     const byProcess = new Map<MessageRecord, MessageRecord[]>();
-    for (const message of room.unanswered) getOrCreate(byProcess, message.firstOfSender, () => []).push(message);
+    for (const message of room.unanswered) byProcess.getOrInsertComputed(message.firstOfSender, () => []).push(message);
     for (const [sender, last] of room.lastSent) {
       const unanswered = byProcess.get(last.firstOfSender);
       if (unanswered === undefined || room.receiverOf(sender)?.state !== 'member') continue;

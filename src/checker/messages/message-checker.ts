@@ -6,7 +6,6 @@
  */
 
 import { assert, defined } from '../../base/assert.ts';
-import { getOrCreate } from '../../base/maps.ts';
 import {
   allowsMissedMessages,
   type MessageId,
@@ -523,7 +522,7 @@ export class MessageChecker {
     this.#integrity.checkPlaceholders(ids, event);
     for (const change of this.#versions.listed(room, list, event).filter(isChange)) {
       if (receiver !== undefined) this.#removals.check(change, receiver, event);
-      const viewers = getOrCreate(this.#viewers, change, () => new Set());
+      const viewers = this.#viewers.getOrInsertComputed(change, () => new Set());
       if (!viewers.has(event.node)) this.progress.workload++;
       viewers.add(event.node);
     }

@@ -4,7 +4,6 @@
  */
 
 import { assert, defined } from '../../base/assert.ts';
-import { getOrCreate } from '../../base/maps.ts';
 import type { MessageId, NodeId, RoomId } from '../../contract/index.ts';
 import { setCauses, takeCauses } from './causality.ts';
 import type { Clients } from './clients.ts';
@@ -27,7 +26,7 @@ export class MessageStore {
   }
 
   room(name: RoomId): RoomRecord {
-    return getOrCreate(this.rooms, name, () => new RoomRecord(name, this.#options.isCompressed ?? true));
+    return this.rooms.getOrInsertComputed(name, () => new RoomRecord(name, this.#options.isCompressed ?? true));
   }
 
   /** The rooms that the client has ever joined, in the order of its first joins. */

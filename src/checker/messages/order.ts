@@ -4,7 +4,6 @@
  * causal order.
  */
 import { defined } from '../../base/assert.ts';
-import { getOrCreate } from '../../base/maps.ts';
 import type { NodeId, OrderClaim } from '../../contract/index.ts';
 import type { Anomalies, Anomaly } from './anomalies.ts';
 import { findEffect, mayHaveEffectBy } from './causality.ts';
@@ -141,7 +140,7 @@ export class OrderCheck {
     const { guarantees, clients } = this.#facts;
     const lastShared = new Map<Receiver, readonly MessageRecord[]>();
     const lastSharedWith = (other: Receiver) =>
-      getOrCreate(lastShared, other, () =>
+      lastShared.getOrInsertComputed(other, () =>
         other.deliveries
           .messages()
           .filter((each) => receiver.deliveries.has(each))
@@ -230,7 +229,7 @@ export class OrderCheck {
 
   /** Records a misordered pair. Returns false if one of the two messages is already part of a recorded pair. */
   #isNew(claim: OrderClaim | 'tolerated', message: MessageRecord, earlier: MessageRecord): boolean {
-    const inverted = getOrCreate(this.#inverted, claim, () => new Set());
+    const inverted = this.#inverted.getOrInsertComputed(claim, () => new Set());
     if (inverted.has(message) || inverted.has(earlier)) return false;
     inverted.add(message).add(earlier);
     if (claim === 'total' && inverted.size >= maxOutOfOrder) this.#usesGraph = false;

@@ -8,7 +8,6 @@
  * 4. c2 has had two outages: from 20 s to 80 s, and from 900 s to 902 s.
  */
 import { itemAt, lastOf } from '../../base/lists.ts';
-import { getOrCreate } from '../../base/maps.ts';
 import type { RoomId } from '../../contract/index.ts';
 import type { Facts } from './exemptions.ts';
 import type { Fault } from './fault-log.ts';
@@ -76,7 +75,7 @@ export class OutageMeter {
   }
 
   #listenerOf(room: RoomRecord, receiver: Receiver): { lastArrivalUs: number } {
-    return this.#isQueue ? getOrCreate(this.#queues, room, beforeFirstArrival) : receiver;
+    return this.#isQueue ? this.#queues.getOrInsertComputed(room, beforeFirstArrival) : receiver;
   }
 
   /**

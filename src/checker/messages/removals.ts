@@ -3,7 +3,6 @@
  * removal is acknowledged. From the removal request on, it need not get any message. Source: Complement's tests of a
  * left room.
  */
-import { getOrCreate } from '../../base/maps.ts';
 import type { MessageId } from '../../contract/index.ts';
 import type { Anomalies } from './anomalies.ts';
 import { isChange, nameOfVersion, type Version } from './changes.ts';
@@ -37,7 +36,7 @@ export class RemovalCheck {
 
   /** Records a removal request. It is only checked with a common clock, which shows what was sent after the removal. */
   request(receiver: Receiver | undefined, { change: id, seq }: EventOf<'removing'>): void {
-    const removal = getOrCreate(this.#byId, id, () => ({ id, requestedSeq: seq, acknowledgedSeq: never }));
+    const removal = this.#byId.getOrInsertComputed(id, () => ({ id, requestedSeq: seq, acknowledgedSeq: never }));
     if (receiver?.state !== 'member' || this.#facts.happensBefore !== undefined) return;
     this.#byReceiver.set(receiver, removal);
     const isSubscribed = receiver.subscriptions.at(-1)?.endSeq === never;

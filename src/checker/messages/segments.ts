@@ -11,7 +11,6 @@
 
 import { defined } from '../../base/assert.ts';
 import { itemAt, lastOf, partitionPoint } from '../../base/lists.ts';
-import { getOrCreate } from '../../base/maps.ts';
 import type { NodeId } from '../../contract/index.ts';
 import type { Anomaly } from './anomalies.ts';
 import type { Facts } from './exemptions.ts';
@@ -62,7 +61,7 @@ export function findHiddenGap(room: RoomRecord, isFinished: boolean, options: Fa
   const committedOf = ({ deliveries }: Receiver) => {
     const { range } = deliveries;
     const list = () => deliveries.messages().filter(isCommitted);
-    return range === undefined ? list() : getOrCreate(byRange, range, list);
+    return range === undefined ? list() : byRange.getOrInsertComputed(range, list);
   };
   const members = room.receivers
     .filter(hasUnbrokenSequence)
@@ -143,7 +142,7 @@ function constraintsOf(
   const afterJoins = new Map<MessageRecord, MessageRecord[]>();
   const bySender = new Map<NodeId | undefined, MessageRecord[]>();
   for (const message of room.messages)
-    if (isCommitted(message)) getOrCreate(bySender, message.sender, () => []).push(message);
+    if (isCommitted(message)) bySender.getOrInsertComputed(message.sender, () => []).push(message);
   for (const { receiver, got } of members) {
     const { node, joinedSeq, state } = receiver;
     const first = itemAt(got, 0);
@@ -157,7 +156,7 @@ function constraintsOf(
     const firstSent = own[partitionPoint(own, ({ sentSeq }) => sentSeq < joinedSeq)];
     if (firstSent === undefined || firstSent === first) continue;
     if (!happensBefore(joinedSeq, firstSent.sentSeq)) continue;
-    getOrCreate(afterJoins, firstSent, () => []).push(first);
+    afterJoins.getOrInsertComputed(firstSent, () => []).push(first);
   }
   // For each message index: the same sender's latest earlier message that is acknowledged or delivered, and did not
   // time out.

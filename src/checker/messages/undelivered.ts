@@ -2,7 +2,6 @@
  * Lists the messages of a room that a receiver has not got. A run asks many times per second, so each call visits only
  * the result of the previous call, and the messages that were sent since.
  */
-import { getOrCreate } from '../../base/maps.ts';
 import type { MessageRecord, Receiver, RoomRecord } from './records.ts';
 
 interface Known {
@@ -16,7 +15,7 @@ export class UndeliveredMessages {
 
   /** In the order of `room.messages`. */
   of(receiver: Receiver, { messages }: RoomRecord): readonly MessageRecord[] {
-    const known = getOrCreate(this.#byReceiver, receiver, () => ({ undelivered: [], messageCount: 0 }));
+    const known = this.#byReceiver.getOrInsertComputed(receiver, () => ({ undelivered: [], messageCount: 0 }));
     const candidates = known.undelivered.concat(messages.slice(known.messageCount));
     known.undelivered = candidates.filter((message) => !receiver.deliveries.has(message));
     known.messageCount = messages.length;

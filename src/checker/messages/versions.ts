@@ -8,7 +8,6 @@
  *
  * A change is recorded like a message, so a missing change has the same exemptions as a missing message.
  */
-import { getOrCreate } from '../../base/maps.ts';
 import type { NodeId } from '../../contract/index.ts';
 import type { Anomalies, Anomaly } from './anomalies.ts';
 import {
@@ -129,7 +128,7 @@ export class VersionCheck {
     // unacknowledged change, and members get no updates after it.
     if (followsFinalCrash) return false;
     if (isChange(version)) commit(version, read);
-    const reference = getOrCreate(this.#references, message, () => ({ node, version }));
+    const reference = this.#references.getOrInsertComputed(message, () => ({ node, version }));
     const mayBeNewer = message.changes.some(({ sentSeq, outcome }) => sentSeq > startedSeq || outcome === undefined);
     if (reference.version === version || mayBeNewer || message.hasDuplicates) return false;
     this.#anomalies.add(this.#divergence({ node, version }, reference.version, reference.node, seq));
@@ -402,8 +401,8 @@ export class VersionCheck {
   }
 
   #viewOf(list: VisibleList, message: MessageRecord): View {
-    const views = getOrCreate(this.#views, list, () => new Map<MessageRecord, View>());
-    return getOrCreate(views, message, () => ({ shown: undefined, sinceUs: undefined, floor: undefined }));
+    const views = this.#views.getOrInsertComputed(list, () => new Map<MessageRecord, View>());
+    return views.getOrInsertComputed(message, () => ({ shown: undefined, sinceUs: undefined, floor: undefined }));
   }
 }
 

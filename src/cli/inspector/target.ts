@@ -2,7 +2,6 @@
  * Presents the run to a debugger as a single thread whose scripts are the user's files. Only one real thread runs at a
  * time, so a pause in any thread stops the whole run. Profiling, live edits and async stack traces are not supported.
  */
-import { getOrCreate } from '../../base/maps.ts';
 import type { ProgramThread } from '../../simulator/sandbox/debug-hooks.ts';
 import { contextId, type SourceFile, Sources } from './sources.ts';
 import { type Breakpoint, InspectedThread, type ParsedScript, type ScriptLocation } from './thread.ts';
@@ -171,7 +170,7 @@ export class DebugTarget {
     script: ParsedScript,
   ): Promise<ScriptLocation | undefined> {
     const location = breakpoint.isIn(script.file) ? await thread.setBreakpoint(breakpoint, script) : undefined;
-    const known = getOrCreate(this.#resolved, breakpoint, () => new Set());
+    const known = this.#resolved.getOrInsertComputed(breakpoint, () => new Set());
     if (location === undefined || known.has(location.scriptId)) return undefined;
     known.add(location.scriptId);
     return location;

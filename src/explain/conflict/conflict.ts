@@ -2,7 +2,6 @@
  * Finds the conflict between replicas that lies behind a finding. One flaw has many symptoms, such as an overwritten
  * position, a wrong order or a lost message, so the conflict comes from the trace, and not from the finding's check.
  */
-import { getOrCreate } from '../../base/maps.ts';
 import type { MessageId, NodeId } from '../../contract/index.ts';
 import { isObservation, operationOf } from '../../simulator/index.ts';
 import type { HopGraph, MessagePath } from '../graph/hop-graph.ts';
@@ -104,7 +103,7 @@ export function disputeOf(subject: FindingSubject): readonly [Commit, Commit] | 
   const { graph, finding } = subject;
   const firstAt = new Map<number, Commit>();
   for (const commit of commitsOf(subject)) {
-    const first = getOrCreate(firstAt, commit.position, () => commit);
+    const first = firstAt.getOrInsert(commit.position, commit);
     const pair = [first, commit] as const;
     const isNamed = pair.some(({ path }) => path.id === finding.messageId || path.id === finding.related);
     if (first.path !== commit.path && (isNamed || graph.peers.includes(commit.node))) return pair;

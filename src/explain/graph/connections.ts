@@ -1,5 +1,4 @@
 /** The TCP connections of a trace: their requests with the answers, and their ends. */
-import { getOrCreate } from '../../base/maps.ts';
 import type { NodeId } from '../../contract/index.ts';
 import { isPacketEntry, operationOf, type TraceEntry } from '../../simulator/index.ts';
 import { isTcpPacket } from '../../simulator/network/tcp-packet.ts';
@@ -67,7 +66,7 @@ function answersIn(graph: HopGraph, writes: readonly Transfer[]): ReadonlyMap<Tr
     while ((requests[readCount]?.reads[0] ?? write.index) < write.index) readCount++;
     const request = requests[readCount - 1];
     if (request === undefined) continue;
-    const answer = getOrCreate(answers, request, () => []);
+    const answer = answers.getOrInsertComputed(request, () => []);
     const [first = write] = answer;
     const isPrompt = graph.timeOf(write.index) - graph.timeOf(first.index) <= maxAnswerGapUs;
     const hasNewInput = () =>

@@ -1,5 +1,4 @@
 /** Tracks the copies of a message in the files of a node. A compressed or encrypted copy is not recognized. */
-import { getOrCreate } from '../../base/maps.ts';
 import type { MessageId, NodeId } from '../../contract/index.ts';
 import { indexOfId } from '../../run/mentions.ts';
 import type { EntryOf, LostData, TraceEntry } from '../../simulator/index.ts';
@@ -35,7 +34,8 @@ const writesById = perGraph((graph) => {
     const ofEdge = tail ? graph.idsIn(Buffer.concat([tail, bytes.subarray(0, maxIdBytes)])) : [];
     const split = ofEdge.filter((each) => !graph.idsIn(tail).includes(each));
     tails.set(`${entry.node} ${file} ${Number(offset) + bytes.length}`, bytes.subarray(-maxIdBytes));
-    for (const each of new Set([...split, ...graph.idsIn(bytes)])) getOrCreate(writes, each, () => []).push(index);
+    for (const each of new Set([...split, ...graph.idsIn(bytes)]))
+      writes.getOrInsertComputed(each, () => []).push(index);
   }
   return writes;
 });

@@ -5,7 +5,6 @@
  */
 
 import { itemAt, partitionPoint } from '../../base/lists.ts';
-import { getOrCreate } from '../../base/maps.ts';
 import type { Message, MessageId, NodeId, RoomId } from '../../contract/index.ts';
 import { idFinder } from '../../run/mentions.ts';
 import type { Trace } from '../../run/trace.ts';
@@ -71,7 +70,7 @@ export class HopGraph {
 
   /** Returns the graph of the trace. It is cached, so that all findings of a run share one pass over the trace. */
   static of(trace: Trace): HopGraph {
-    return getOrCreate(graphsByTrace, trace, () => new HopGraph(trace));
+    return graphsByTrace.getOrInsertComputed(trace, () => new HopGraph(trace));
   }
 
   private constructor(trace: Trace) {
@@ -96,7 +95,7 @@ export class HopGraph {
     for (const transfer of this.transfers) {
       if (quotes.size > 0) transfer.ids = withoutQuoted(transfer.ids, quotes);
       this.#written.set(transfer.index, transfer);
-      for (const index of transfer.reads) getOrCreate(this.#read, index, () => []).push(transfer);
+      for (const index of transfer.reads) this.#read.getOrInsertComputed(index, () => []).push(transfer);
       for (const id of new Set(transfer.ids)) this.paths.get(id)?.hops.push(transfer);
     }
   }
@@ -271,7 +270,7 @@ export function editShownBy({ bytes }: Message, { changes }: MessagePath): Messa
 /** Returns a function that computes its value once for each graph. */
 export function perGraph<Value>(compute: (graph: HopGraph) => Value): (graph: HopGraph) => Value {
   const values = new WeakMap<HopGraph, Value>();
-  return (graph) => getOrCreate(values, graph, () => compute(graph));
+  return (graph) => values.getOrInsertComputed(graph, () => compute(graph));
 }
 
 export function endsProcess({ what }: TraceEntry): boolean {

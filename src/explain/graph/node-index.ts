@@ -3,7 +3,6 @@
  * has ended, must not scan all entries of the node: a server that redials has thousands of connections.
  */
 import { partitionPoint } from '../../base/lists.ts';
-import { getOrCreate } from '../../base/maps.ts';
 import type { NodeId } from '../../contract/index.ts';
 import type { TraceEntry } from '../../simulator/index.ts';
 
@@ -12,7 +11,7 @@ export class NodeIndex {
 
   constructor(entries: readonly TraceEntry[], isListed: (entry: TraceEntry) => boolean) {
     for (const [index, entry] of entries.entries())
-      if (isListed(entry)) getOrCreate(this.#ofNodes, entry.node, () => []).push(index);
+      if (isListed(entry)) this.#ofNodes.getOrInsertComputed(entry.node, () => []).push(index);
   }
 
   /** Returns the indices of the node's entries, from `fromIndex` to just before `endIndex`. */

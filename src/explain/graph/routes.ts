@@ -1,6 +1,5 @@
 /** Graph traversals: the hops that brought a message to a node. */
 import { itemAt, lastOf } from '../../base/lists.ts';
-import { getOrCreate } from '../../base/maps.ts';
 import type { NodeId } from '../../contract/index.ts';
 import { idFinder } from '../../run/mentions.ts';
 import { commandsOf, textOf } from '../trace/transfer-text.ts';
@@ -28,7 +27,9 @@ export function textCountIn(graph: HopGraph, path: MessagePath, hop: Transfer): 
   const linkOf = ({ from, to }: Transfer) => `${graph.programOf(from)} ${graph.programOf(to)}`;
   const showsText = (each: MessagePath) =>
     each.hops.some((one) => linkOf(one) === linkOf(hop) && textsIn(each, one)?.length);
-  const isVisible = getOrCreate(linksWithText(graph), linkOf(hop), () => [...graph.paths.values()].some(showsText));
+  const isVisible = linksWithText(graph).getOrInsertComputed(linkOf(hop), () =>
+    [...graph.paths.values()].some(showsText),
+  );
   const texts = isVisible && path.changes.every(({ index }) => index > hop.index) ? textsIn(path, hop) : undefined;
   return (texts ?? hop.ids.filter((id) => id === path.id)).length;
 }

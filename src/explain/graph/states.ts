@@ -1,5 +1,4 @@
 /** Tracks a message in the `state()` of a protocol's node. */
-import { getOrCreate } from '../../base/maps.ts';
 import type { MessageId, NodeId } from '../../contract/index.ts';
 import { mentions } from '../../run/mentions.ts';
 import { eventKinds, isStateRecord, type TraceEntry, unreadState } from '../../simulator/index.ts';
@@ -60,7 +59,7 @@ export function staysOf(graph: HopGraph, path: MessagePath, node: NodeId, endInd
       const wasHidden = !open.has(field) && stays.findLast((each) => each.field === field)?.lastSeenIndex !== undefined;
       // The message may only have come back into view, unless the snapshots prove that the field has gained it.
       const mayBeOlder = wasHidden && !hasLeft(graph, id, value, previous.get(field));
-      const stay = getOrCreate(open, field, (): Stay => ({ field, fromIndex: index, mayBeOlder, afterGaps }));
+      const stay = open.getOrInsertComputed(field, (): Stay => ({ field, fromIndex: index, mayBeOlder, afterGaps }));
       if (stay.fromIndex === index) stays.push(stay);
       if (isListedTwice(graph, id, value)) stay.twiceIndex ??= index;
     }

@@ -1,6 +1,5 @@
 /** Describes a protocol's packet without the parts that say nothing, because they are the same in each packet. */
 import { printable } from '../../base/escape.ts';
-import { getOrCreate } from '../../base/maps.ts';
 import type { AnyPacket } from '../../contract/index.ts';
 import { type HopGraph, perGraph } from '../graph/hop-graph.ts';
 import { countBytes, isMessage } from '../trace/describe.ts';
@@ -44,7 +43,7 @@ const constantTextsOf = perGraph((graph): ReadonlySet<string> => {
   const collect = (value: unknown) => {
     if (typeof value !== 'object' || value === null || value instanceof Uint8Array) return;
     for (const [key, item] of Object.entries(value)) {
-      if (typeof item === 'string') getOrCreate(texts, key, () => new Set()).add(item);
+      if (typeof item === 'string') texts.getOrInsertComputed(key, () => new Set()).add(item);
       else collect(item);
     }
   };

@@ -4,7 +4,6 @@
  */
 
 import { groupBy } from '../../base/lists.ts';
-import { getOrCreate } from '../../base/maps.ts';
 import { masked, type Secrets } from '../../base/secrets.ts';
 import { isSegment } from '../../run/mentions.ts';
 import { isObservation, isPacketEntry, type TraceEntry } from '../../simulator/index.ts';
@@ -40,10 +39,11 @@ function withoutSecrets(entries: readonly TraceEntry[], secrets: Secrets): reado
         : detail;
     if (!isPacketEntry(entry)) return masked(secrets, detail);
     const packet = entry.detail;
-    if (what === 'corrupt' || !isTcpPacket(packet)) return getOrCreate(packets, packet, () => masked(secrets, packet));
+    if (what === 'corrupt' || !isTcpPacket(packet))
+      return packets.getOrInsertComputed(packet, () => masked(secrets, packet));
     if (!isSegment(packet)) return packet;
     const stream = `${packet.connection} ${packet.epoch} ${what === 'receive' ? other : node}`;
-    return getOrCreate(packets, packet, () =>
+    return packets.getOrInsertComputed(packet, () =>
       withGetter(packet, 'bytes', segments.add(stream, packet.bytes, packet.sequence)),
     );
   };
@@ -51,7 +51,7 @@ function withoutSecrets(entries: readonly TraceEntry[], secrets: Secrets): reado
   return entries.map((entry) => {
     if (entry.what === 'disk') {
       const diskArguments = entry.diskArguments.map((each) =>
-        typeof each === 'string' ? getOrCreate(maskedNames, each, () => masked(secrets, each)) : each,
+        typeof each === 'string' ? maskedNames.getOrInsertComputed(each, () => masked(secrets, each)) : each,
       );
       const [file, offset, bytes] = diskArguments;
       if (!(bytes instanceof Uint8Array)) return { ...entry, diskArguments };
@@ -112,7 +112,7 @@ class Streams {
 
   /** Adds a piece at `position`, or at the end by default. Returns a function that gives the masked piece. */
   add(key: string, bytes: Uint8Array, position?: number): () => Uint8Array {
-    const stream = getOrCreate(this.#streams, key, (): Stream => ({ pieces: [], start: Infinity, end: 0 }));
+    const stream = this.#streams.getOrInsertComputed(key, (): Stream => ({ pieces: [], start: Infinity, end: 0 }));
     const offset = position ?? stream.end;
     stream.pieces.push({ offset, bytes });
     stream.start = Math.min(stream.start, offset);

@@ -4,7 +4,6 @@
  */
 
 import { printable } from '../../base/escape.ts';
-import { getOrCreate } from '../../base/maps.ts';
 import type { NodeId } from '../../contract/index.ts';
 import type { RunOptions } from '../../run/options.ts';
 import { eventKinds, isFault, isObservation, type TraceEntry, type Tracer } from '../../simulator/index.ts';
@@ -67,7 +66,7 @@ export class RunLog implements Tracer {
 
   #addOutput(entry: TraceEntry, writer: string, piece: string): void {
     if (piece === '' && !this.#printsLines) return;
-    const ofNode = getOrCreate(this.#unfinished, entry.node, () => new Map<string, RunLogEntry>());
+    const ofNode = this.#unfinished.getOrInsertComputed(entry.node, () => new Map<string, RunLogEntry>());
     const start = ofNode.get(writer);
     if (start !== undefined) this.#entries.delete(start);
     ofNode.delete(writer);

@@ -8,7 +8,6 @@
  * machine's faults. The process gets the negated machine id, because the machine id itself also identifies the
  * machine's first user.
  */
-import { getOrCreate } from '../../base/maps.ts';
 import type { NodeId } from '../../contract/index.ts';
 import type { EntryOf, TraceEntry } from '../../simulator/index.ts';
 
@@ -55,7 +54,8 @@ function usersOfConnections(entries: readonly TraceEntry[], machineOf: SharedMac
     if (entry.event !== current.event) current = { event: entry.event, connections: new Set() };
     if (entry.what === 'socket' && entry.name === 'read') current.connections.add(entry.detail.connection);
     if (entry.what !== 'observe' || !isOfUser(entry) || current.connections.size !== 1) continue;
-    for (const connection of current.connections) getOrCreate(users, connection, () => new Set()).add(entry.node);
+    for (const connection of current.connections)
+      users.getOrInsertComputed(connection, () => new Set()).add(entry.node);
   }
   return users;
 }

@@ -3,7 +3,6 @@
 import { defined } from '../../base/assert.ts';
 import { cutText } from '../../base/cut.ts';
 import { printable } from '../../base/escape.ts';
-import { getOrCreate } from '../../base/maps.ts';
 import type { Message, MessageId } from '../../contract/index.ts';
 import type { Trace } from '../../run/trace.ts';
 import { type Decoded, latin1Of, maxBytes, toLine } from '../../wire/decoder.ts';
@@ -27,7 +26,7 @@ export const promptUs = 200_000;
 /** The text of each protocol message is a printable line here, in which each broadcast's text is replaced by its id. */
 export function commandsOf(graph: Messages, transfer: Transfer): readonly Decoded[] {
   const { content, ids } = transfer;
-  return getOrCreate(commands, transfer, () => {
+  return commands.getOrInsertComputed(transfer, () => {
     if (!(content instanceof Uint8Array)) return [{ text: describePacket(content) }];
     return transfer
       .decode()

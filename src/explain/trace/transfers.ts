@@ -4,7 +4,6 @@
  */
 
 import { itemAt, lastOf } from '../../base/lists.ts';
-import { getOrCreate } from '../../base/maps.ts';
 import { masked, type Secrets } from '../../base/secrets.ts';
 import type { AnyPacket, Message, MessageId, NodeId } from '../../contract/index.ts';
 import { idFinder } from '../../run/mentions.ts';
@@ -90,7 +89,7 @@ export function transfersOf(
   const onPacket = (index: number, { what, node, other, cause, detail }: PacketEntry) => {
     const isArrival = what === 'receive' || what === 'corrupt';
     const key = isArrival ? `${cause} ${other} ${node}` : `${cause} ${node} ${other}`;
-    const sent = getOrCreate(packets, key, () => new Map<AnyPacket, Transfer>());
+    const sent = packets.getOrInsertComputed(key, () => new Map<AnyPacket, Transfer>());
     const known = what === 'send' ? undefined : sent.get(detail);
     if (isArrival && known === undefined) return;
     // A packet that is dropped immediately has no `send` entry.
@@ -107,7 +106,7 @@ export function transfersOf(
     if (name === 'connect') openers.set(connection, node);
     if (name !== 'read' && name !== 'write') return;
     const key = `${connection} ${name === 'write' ? node : other}`;
-    const stream = getOrCreate(streams, key, () => ({ writes: [], readBytes: 0, firstUnread: 0 }));
+    const stream = streams.getOrInsertComputed(key, () => ({ writes: [], readBytes: 0, firstUnread: 0 }));
     const isInRow = stream === previousStream;
     previousStream = stream;
     if (name === 'read') return read(stream, index, detail.length - (detail.untracedLength ?? 0));
@@ -121,7 +120,9 @@ export function transfersOf(
     } else {
       const transfer = add(index, bytes, connection);
       const parts = [bytes];
-      transfer.decode = getOrCreate(conversations, connection, () => new Conversation()).add(node, () => lastOf(parts));
+      transfer.decode = conversations
+        .getOrInsertComputed(connection, () => new Conversation())
+        .add(node, () => lastOf(parts));
       stream.writes.push({ transfer, parts, plainLength: bytes.length, isIncomplete, end });
     }
     lastOf(stream.writes).transfer.isUnreadable ||= isUnreadable;

@@ -1,6 +1,5 @@
 /** Records how a program behaves across all its restarts, so that a stuck run can name its cause. */
 
-import { getOrCreate } from '../../base/maps.ts';
 import type { ErrorOrigin } from '../../contract/finding-key.ts';
 import { changeKinds, type MessageId, type NodeId, type RoomId, type Violation } from '../../contract/index.ts';
 import { commandNameOf } from '../../scenario/command.ts';
@@ -236,7 +235,7 @@ export class Diagnostics implements ProgramStatus {
 
   /** In addition to `callbackFailed`, unless the client waits for a server that does not listen yet. */
   callbackFailedUnexpectedly(callback: string, failure: Crash): void {
-    const streak = getOrCreate(this.#failureStreaks, callback, () => ({ count: 0, sinceUs: failure.atUs }));
+    const streak = this.#failureStreaks.getOrInsertComputed(callback, () => ({ count: 0, sinceUs: failure.atUs }));
     streak.count++;
     if (streak.count < persistentFailure.count || failure.atUs - streak.sinceUs < persistentFailure.forUs) return;
     if (!this.persistentFailures.has(callback))

@@ -2,7 +2,6 @@
  * The texts that the users of a run have sent. A page shows a rendering of a text, so this file finds the message and
  * the version behind each element. The checker then gets the text as it was sent.
  */
-import { getOrCreate } from '../../base/maps.ts';
 import { beginningOf, beginsText, idOfText, indexOfShownId, showsText } from '../../clients/browser/texts.ts';
 import type { MessageId } from '../../contract/index.ts';
 import type { ReportedList } from './user-messages.ts';
@@ -17,7 +16,7 @@ export class SentTexts {
   readonly #recognized = new Map<string, string>();
 
   add(text: string): void {
-    getOrCreate(this.#versions, idOfText(text), () => []).push(text);
+    this.#versions.getOrInsertComputed(idOfText(text), () => []).push(text);
   }
 
   versionsOf(id: MessageId): readonly string[] {

@@ -4,7 +4,6 @@
  * reports outcomes after a restart.
  */
 
-import { getOrCreate } from '../../base/maps.ts';
 import { idOfText } from '../../clients/browser/texts.ts';
 import { messageIdOf, messageOf } from '../../contract/bytes/index.ts';
 import type { ChangeOperation, Message, MessageId, Observer, Operation, RoomId } from '../../contract/index.ts';
@@ -181,9 +180,9 @@ export class UserAdapter {
     if (handledRequests.has('edit') || handledRequests.has('delete'))
       recordContractViolation('misused', needsLists, undefined);
     const message = messageOf(encoder.encode(text));
-    getOrCreate(this.#diagnostics.deliveredIds, room, () => new Set()).add(message.id);
+    this.#diagnostics.deliveredIds.getOrInsertComputed(room, () => new Set()).add(message.id);
     if (this.#finalDeliveries === undefined) observe.delivered(room, this.#positionOf(position), message);
-    else getOrCreate(this.#finalDeliveries, room, () => []).push(message);
+    else this.#finalDeliveries.getOrInsertComputed(room, () => []).push(message);
   }
 
   /** Each message that settles is also a delivery, for triggers, profiles and timelines. */
@@ -199,7 +198,7 @@ export class UserAdapter {
     const isScrollingReader = isPage && this.#finalDeliveries !== undefined;
     if (isScrollingReader) this.#diagnostics.deliveredIds.delete(room);
     for (const message of isScrollingReader ? settledMessagesOf(list) : settled) {
-      getOrCreate(this.#diagnostics.deliveredIds, room, () => new Set()).add(message.id);
+      this.#diagnostics.deliveredIds.getOrInsertComputed(room, () => new Set()).add(message.id);
       if (this.#finalDeliveries === undefined) observe.delivered(room, 0, message);
     }
   }

@@ -2,7 +2,6 @@
  * The database is the only tier with a disk, and the only one that numbers messages. It stands for a table with a unique
  * index on the message id. Left out: replication, retention, and a write-ahead log, so each commit stores the whole table.
  */
-import { getOrCreate } from '../../base/maps.ts';
 import type { Host, Message, MessageId, NodeId, Process, RoomId, StableStorage } from '../../contract/index.ts';
 import { type ChannelPacket, type ChannelPacketOf, lastIdOf, rangeAfter } from './packets.ts';
 
@@ -85,5 +84,5 @@ export class Database implements Process<ChannelPacket> {
 }
 
 function logOf(table: Table, room: RoomId): Message[] {
-  return getOrCreate(table, room, () => []);
+  return table.getOrInsertComputed(room, () => []);
 }

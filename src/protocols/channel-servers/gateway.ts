@@ -3,7 +3,6 @@
  * gaps from its own memory, so that the load on the tiers above does not grow with the number of clients. Left out:
  * logins, and backpressure.
  */
-import { getOrCreate } from '../../base/maps.ts';
 import type { Host, NodeId, Process, RoomId } from '../../contract/index.ts';
 import { CachedRoom, cursorsOf } from './cached-room.ts';
 import { type Config, maxMissed, setHeartbeat } from './config.ts';
@@ -90,7 +89,7 @@ export class ChannelGateway implements Process<ChannelPacket> {
   /** Sends one packet to each channel server that owns any of the rooms. */
   #subscribe(rooms: readonly CachedRoom[]): void {
     const roomsByOwner = new Map<NodeId, CachedRoom[]>();
-    for (const room of rooms) getOrCreate(roomsByOwner, this.#ring.ownerOf(room.name), () => []).push(room);
+    for (const room of rooms) roomsByOwner.getOrInsertComputed(this.#ring.ownerOf(room.name), () => []).push(room);
     for (const [owner, owned] of roomsByOwner) this.#host.send(owner, { kind: 'subscribe', cursors: cursorsOf(owned) });
   }
 }

@@ -1,6 +1,5 @@
 /** Each mutant takes one shortcut that works most of the time. The manual's page on this protocol explains them. */
 import { defined } from '../../base/assert.ts';
-import { getOrCreate } from '../../base/maps.ts';
 import type { Message, MessageId, Mutant, NodeId, Protocol, RoomId } from '../../contract/index.ts';
 import type { CachedRoom } from './cached-room.ts';
 import { ChannelServer } from './channel-server.ts';
@@ -114,7 +113,7 @@ class WriteBehindChannelServer extends ChannelServer {
     const ids = room.messageIds();
     const items = post.items.filter(({ id }) => !ids.includes(id));
     const range = { room: room.name, from: ids.length + 1, head: ids.length + items.length, items };
-    getOrCreate(this.#unstored, room.name, () => []).push(...items);
+    this.#unstored.getOrInsertComputed(room.name, () => []).push(...items);
     room.append(range);
     room.fanOut();
     this.host.send(webServer, { kind: 'inserted', client: post.client, lastId: lastIdOf(post), ...range, items: [] });

@@ -4,7 +4,6 @@
  * So the ring needs no epoch and no disk, and two channel servers may serve one room for a while.
  */
 import { itemAt } from '../../base/lists.ts';
-import { getOrCreate } from '../../base/maps.ts';
 import { digest } from '../../contract/bytes/index.ts';
 import type { Host, NodeId, Process, RoomId } from '../../contract/index.ts';
 import { type Config, maxMissed, setHeartbeat } from './config.ts';
@@ -34,7 +33,7 @@ export class Ring {
   }
 
   ownerOf(room: RoomId): NodeId {
-    return getOrCreate(this.#owners, room, () => this.#findOwner(room));
+    return this.#owners.getOrInsertComputed(room, () => this.#findOwner(room));
   }
 
   /** Returns the server with the first point after the room's hash. */

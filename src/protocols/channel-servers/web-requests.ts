@@ -3,7 +3,6 @@
  * other, with backoff, until it is answered. A retried message keeps its id, so that the database can recognize it.
  */
 import { itemAt } from '../../base/lists.ts';
-import { getOrCreate } from '../../base/maps.ts';
 import type { Host, Message, MessageId, NodeId, Operation, RoomId } from '../../contract/index.ts';
 import { backoffUs, type Config } from './config.ts';
 import { type ChannelPacket, type ChannelPacketOf, maxItems } from './packets.ts';
@@ -36,7 +35,7 @@ export class WebRequests {
   }
 
   post(room: RoomId, message: Message): void {
-    const outbox = getOrCreate(this.#outboxes, room, () => []);
+    const outbox = this.#outboxes.getOrInsertComputed(room, () => []);
     outbox.push(message);
     if (outbox.length === 1) this.#sendPost(room, outbox);
   }

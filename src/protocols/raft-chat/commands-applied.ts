@@ -9,7 +9,6 @@
  */
 
 import { defined } from '../../base/assert.ts';
-import { getOrCreate } from '../../base/maps.ts';
 import type {
   LogSlot,
   NodeId,
@@ -103,7 +102,7 @@ class CommandsApplied implements Property {
   constructor(context: PropertyContext) {
     this.#context = context;
     for (const node of context.nodes) {
-      if (node?.shard !== undefined) getOrCreate(this.#replicas, node.shard, () => []).push(node);
+      if (node?.shard !== undefined) this.#replicas.getOrInsertComputed(node.shard, () => []).push(node);
     }
   }
 
@@ -120,7 +119,7 @@ class CommandsApplied implements Property {
     if (name === 'move' && this.#replicas.has(Number(args.to))) {
       this.#add(this.#placementOf(room), node, `in shard ${Number(args.to)}`, exists);
     } else if (name === 'delete') {
-      const deletion = getOrCreate(this.#deletions, room, () => new Register('still there'));
+      const deletion = this.#deletions.getOrInsertComputed(room, () => new Register('still there'));
       this.#add(deletion, node, 'deleted', exists);
     }
   }
@@ -222,7 +221,7 @@ class CommandsApplied implements Property {
   #add(register: Register, node: NodeId, value: string, canBind = true): Command {
     const command = register.add(node, this.#context.history.incarnationOf(node), value);
     command.isInRunningProcess = canBind && !this.#retired.has(node);
-    getOrCreate(this.#commands, node, () => []).push(command);
+    this.#commands.getOrInsertComputed(node, () => []).push(command);
     return command;
   }
 
@@ -240,7 +239,10 @@ class CommandsApplied implements Property {
   }
 
   #placementOf(room: RoomId): Register {
-    return getOrCreate(this.#placements, room, () => new Register(`in shard ${shardOf(room, this.#replicas.size)}`));
+    return this.#placements.getOrInsertComputed(
+      room,
+      () => new Register(`in shard ${shardOf(room, this.#replicas.size)}`),
+    );
   }
 
   /** Updates the register from the disks: it takes the voters of the newest log whose last entry is on a majority. */
@@ -249,7 +251,7 @@ class CommandsApplied implements Property {
     const describe = (sets: readonly (readonly NodeId[])[] = []) =>
       sets.map((set) => this.#namesOf(set)).join(' jointly with ');
     const initial = () => new Register(describe(replicas[0]?.disk?.votersAt({ log: `s${shard}`, epoch: 0, index: 0 })));
-    const register = getOrCreate(this.#voters, shard, initial);
+    const register = this.#voters.getOrInsertComputed(shard, initial);
     for (const { disk } of replicas) {
       const head = disk?.head();
       const { epoch = 0, index = 0 } = this.#majorityHeads.get(shard) ?? {};

@@ -4,7 +4,6 @@
  */
 
 import { defined } from '../../base/assert.ts';
-import { getOrCreate } from '../../base/maps.ts';
 import { digest, InMemoryFile, messageIdOf } from '../../contract/bytes/index.ts';
 import type { DiskReader, DurableMessage, LogSlot, MessageId, NodeId, RoomId } from '../../contract/index.ts';
 import { ConfigurationHistory, type VoterSets } from './state/configuration.ts';
@@ -50,12 +49,12 @@ export class RoomsDiskReader implements DiskReader {
     if (number === undefined) {
       const index = snapshotIndex(file);
       if (index === undefined) return;
-      getOrCreate(this.#snapshots, index, () => new InMemoryFile()).change(from, to, bytes);
+      this.#snapshots.getOrInsertComputed(index, () => new InMemoryFile()).change(from, to, bytes);
       this.#forgetSnapshot();
       return;
     }
     if (file !== this.#lastSegment.file) this.#lastSegment = { file, number };
-    const image = getOrCreate(this.#segments, number, () => new InMemoryFile());
+    const image = this.#segments.getOrInsertComputed(number, () => new InMemoryFile());
     image.change(from, to, bytes);
     const { segment, end } = this.#logReader;
     if (number < segment || (number === segment && from < end)) this.#isStale = true;
@@ -155,7 +154,7 @@ export class RoomsDiskReader implements DiskReader {
     const { room, bytes } = logged;
     const message = { room, messageId: messageIdOf(bytes), slot: this.#slot(index, term), digest: digest(bytes) };
     this.#messages.push(message);
-    const messages = getOrCreate(this.#rooms, room, () => new Map<MessageId, DurableMessage>());
+    const messages = this.#rooms.getOrInsertComputed(room, () => new Map<MessageId, DurableMessage>());
     if (!messages.has(message.messageId)) messages.set(message.messageId, message);
     return message;
   }

@@ -4,7 +4,6 @@
  */
 import { defined } from '../../base/assert.ts';
 import { itemAt } from '../../base/lists.ts';
-import { getOrCreate } from '../../base/maps.ts';
 
 export interface Point {
   readonly x: number;
@@ -76,7 +75,7 @@ export class SceneLayout {
 
   /** Both directions of a link take the same line. */
   routeOf(from: string, to: string): Route {
-    return getOrCreate(this.#routes, `${from} ${to}`, () => {
+    return this.#routes.getOrInsertComputed(`${from} ${to}`, () => {
       const points = this.#lineBetween(this.placeOf(from), this.placeOf(to));
       const places = this.rows.flat();
       return { points, stops: points.filter((point) => !places.some((place) => packetCovers(point, place))) };

@@ -1,6 +1,5 @@
 /** Orders the tiers of a run by the path that its messages take. The names of tiers play no part. */
 import { groupBy } from '../../base/lists.ts';
-import { getOrCreate } from '../../base/maps.ts';
 import { groupOf } from '../../contract/groups.ts';
 import type { Flight, Picture } from './scene.ts';
 
@@ -29,7 +28,8 @@ export function tierOrderOf({ nodes, flights }: Pick<Picture, 'nodes' | 'flights
 
 function flightsByMessage(flights: readonly Flight[]): readonly (readonly Flight[])[] {
   const byMessage = new Map<string, Flight[]>();
-  for (const flight of flights) for (const id of flight.messageIds) getOrCreate(byMessage, id, () => []).push(flight);
+  for (const flight of flights)
+    for (const id of flight.messageIds) byMessage.getOrInsertComputed(id, () => []).push(flight);
   return [...byMessage.values()];
 }
 

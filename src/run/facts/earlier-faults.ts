@@ -1,5 +1,4 @@
 /** Lists the fault classes that were injected before a timestamp, without the final crash of all servers. */
-import { getOrCreate } from '../../base/maps.ts';
 import type { Violation } from '../../contract/index.ts';
 import { classOfFault } from '../../scenario/fault-catalogue.ts';
 import { classOfOperation, distinctClasses, hasWrongClocks } from '../../scenario/fault-classes.ts';
@@ -17,7 +16,7 @@ export function earlierFaultsOf({
   // Some workload operations count as faults, and the simulator's fault counters do not include them.
   const firstOperationsUs = new Map<FaultClass | undefined, number>();
   for (const { atUs, operation } of phases.performedOperations)
-    getOrCreate(firstOperationsUs, classOfOperation(operation), () => atUs);
+    firstOperationsUs.getOrInsert(classOfOperation(operation), atUs);
   return (timestamp) =>
     distinctClasses([
       ...counted.filter(([, event]) => event <= timestamp.event).map(([faultClass]) => faultClass),

@@ -4,7 +4,6 @@
  */
 
 import { itemAt } from '../../base/lists.ts';
-import { getOrCreate } from '../../base/maps.ts';
 import {
   asConsequence,
   byTimestamp,
@@ -62,7 +61,7 @@ export function findingsOf(execution: Execution): ExecutionFindings {
  */
 function asFirstSighted(findings: readonly Finding[]): readonly Finding[] {
   const firsts = new Map<string, Finding>();
-  const firstOf = (finding: Finding) => getOrCreate(firsts, `${finding.key.name} ${finding.messageId}`, () => finding);
+  const firstOf = (finding: Finding) => firsts.getOrInsert(`${finding.key.name} ${finding.messageId}`, finding);
   for (const finding of findings.toSorted(byTimestamp)) firstOf(finding);
   return findings.map((finding) => {
     if (finding.messageId === undefined) return finding;

@@ -1,7 +1,6 @@
 /** Finds the programs, tiers or roles that the faults of a finding's test have hit. `at` in `known` names these. */
 
 import { groupBy } from '../../base/lists.ts';
-import { getOrCreate } from '../../base/maps.ts';
 import { groupOf } from '../../contract/groups.ts';
 import type { NodeId } from '../../contract/index.ts';
 import { classOfFault } from '../../scenario/fault-catalogue.ts';
@@ -50,7 +49,7 @@ export class FaultHits {
    * faults of the earlier tests count, because the finding has their classes.
    */
   ofTest(test: string | null, shownUs: number): Hits {
-    const own = getOrCreate(this.#byTest, test, () => {
+    const own = this.#byTest.getOrInsertComputed(test, () => {
       const faults = this.#faults.filter(({ atUs }) => test === null || this.#testAt(atUs) === test);
       return { firstUs: faults[0]?.atUs ?? Number.POSITIVE_INFINITY, hits: hitsOf(faults) };
     });

@@ -2,7 +2,6 @@
  * Finds the causal predecessors of each message in a log that consists of several files. Causal order needs no common
  * clock, because a sender's own file shows which messages it had received before each broadcast.
  */
-import { getOrCreate } from '../../base/maps.ts';
 import type { Causes } from '../../checker/index.ts';
 import type { Recording } from './recording.ts';
 
@@ -63,8 +62,8 @@ function broadcastsOf(recording: Recording): Map<number, Broadcast> {
     if (kind === 'restarted') pasts.delete(node);
     if (kind === 'acknowledged' || kind === 'delivered') arrived.add(message);
     if (kind !== 'broadcast' && kind !== 'delivered' && kind !== 'listed') continue;
-    const rooms = getOrCreate(pasts, node, () => new Map<number, Past>());
-    const past = getOrCreate(rooms, recording.roomOf(seq), (): Past => ({ got: [] }));
+    const rooms = pasts.getOrInsertComputed(node, () => new Map<number, Past>());
+    const past = rooms.getOrInsertComputed(recording.roomOf(seq), (): Past => ({ got: [] }));
     if (kind === 'delivered') past.got.push(message);
     else if (kind === 'listed') for (const entry of recording.messagesGotAt(seq)) past.got.push(entry);
     else {

@@ -3,7 +3,6 @@
  * does not show whether the guarantees allow that. Messages in flight at the ends of an unfinished log are no doubt.
  */
 
-import { getOrCreate } from '../../base/maps.ts';
 import {
   type ExemptedCount,
   type Exemption,
@@ -70,7 +69,7 @@ export class Doubts {
   /** Judges a missing delivery that the checker has exempted. */
   addMiss(miss: Miss, exemption: Exemption): void {
     const { message, receivers } = miss;
-    getOrCreate(this.#missed, exemption.reason, () => new Set()).add(message.id);
+    this.#missed.getOrInsertComputed(exemption.reason, () => new Set()).add(message.id);
     const cause = this.#causeOf(miss, exemption);
     if (cause === undefined) return;
     if (!this.#settings.isFinished && this.#ends.isInFlight(miss)) this.inFlight.add(message.id);
@@ -152,7 +151,7 @@ export class Doubts {
     return receivers.some(({ node }) => {
       const latest = message.room.receiverOf(node);
       if (latest?.previous === undefined) return false;
-      return getOrCreate(this.#deliveriesOfNodes, latest, () => deliveriesOfNode(latest)).has(message);
+      return this.#deliveriesOfNodes.getOrInsertComputed(latest, () => deliveriesOfNode(latest)).has(message);
     });
   }
 
@@ -262,7 +261,9 @@ export class Doubts {
   }
 
   #add(cause: DoubtCause, id: MessageId, describe: () => string): void {
-    getOrCreate(this.#byCause, cause, () => ({ observation: describe(), ids: new Set<MessageId>() })).ids.add(id);
+    this.#byCause
+      .getOrInsertComputed(cause, () => ({ observation: describe(), ids: new Set<MessageId>() }))
+      .ids.add(id);
   }
 
   #describeLack(message: MessageRecord, node: NodeId | undefined): string {

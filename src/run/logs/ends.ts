@@ -4,7 +4,6 @@
  */
 
 import { itemAt, partitionPoint } from '../../base/lists.ts';
-import { getOrCreate } from '../../base/maps.ts';
 import type { DeliveryPath, MessageChecker, MessageRecord, Miss, Receiver, RoomRecord } from '../../checker/index.ts';
 import type { Recording } from './recording.ts';
 
@@ -107,7 +106,7 @@ export class LogEnds {
     const currentRooms = new Map<number, Set<number>>();
     for (let seq = 0; seq < recording.length; seq++) {
       const kind = recording.kindOf(seq);
-      const roomsOfNode = getOrCreate(currentRooms, recording.nodeOf(seq), () => new Set<number>());
+      const roomsOfNode = currentRooms.getOrInsertComputed(recording.nodeOf(seq), () => new Set<number>());
       if (kind === 'restarted') roomsOfNode.clear();
       if (kind === 'joined') roomsOfNode.delete(recording.roomOf(seq));
       const isFromTop = kind === 'read' || (kind === 'listed' && recording.detailsOf<'listed'>(seq).keptAbove === 0);
@@ -161,7 +160,7 @@ export class LogEnds {
 
   #progressOf({ receivers, message: { room } }: DeliveryPath): Progress {
     const key = receivers.length === 1 ? itemAt(receivers, 0) : room;
-    return getOrCreate(this.#progress, key, () => progressOf(receivers));
+    return this.#progress.getOrInsertComputed(key, () => progressOf(receivers));
   }
 
   /** The share of its file that lies before the event: in time if the log has a clock, and otherwise in lines. */

@@ -2,7 +2,6 @@
  * Translates a recording (a parsed log) to the events of the message checker. The events of one file keep their
  * order. Several files have no common order: all lines of senders come first, and reads come last.
  */
-import { getOrCreate } from '../../base/maps.ts';
 import type { Causes, HistoryEvent } from '../../checker/index.ts';
 import { causesOf } from './causes.ts';
 import type { LineKind } from './line.ts';
@@ -115,7 +114,7 @@ function* joinsOfSilentPeers(
 
 function roomsByNode(recording: Recording, seqs: readonly number[]): ReadonlyMap<number, ReadonlySet<number>> {
   const rooms = new Map<number, Set<number>>();
-  for (const seq of seqs) getOrCreate(rooms, recording.nodeOf(seq), () => new Set()).add(recording.roomOf(seq));
+  for (const seq of seqs) rooms.getOrInsertComputed(recording.nodeOf(seq), () => new Set()).add(recording.roomOf(seq));
   return rooms;
 }
 

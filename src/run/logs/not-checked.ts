@@ -1,6 +1,5 @@
 /** Lists what a log has not exercised, each with the reason. A message that may be missing is a doubt instead. */
 
-import { getOrCreate } from '../../base/maps.ts';
 import {
   exemptions,
   type MessageCounts,
@@ -180,7 +179,7 @@ function findSilentNodes(recording: Recording, { rooms, findings }: Checked, isC
     const isDelivery = kind === 'delivered' || (kind === 'listed' && recording.messagesGotAt(seq).length > 0);
     if (!isDelivery) continue;
     const room = recording.rooms.textOf(recording.roomOf(seq));
-    getOrCreate(receiversByRoom, room, () => new Set()).add(recording.nodeOf(seq));
+    receiversByRoom.getOrInsertComputed(room, () => new Set()).add(recording.nodeOf(seq));
   }
   const receivers = new Set([...receiversByRoom.values()].flatMap((nodes) => [...nodes]));
   const silent = nodesWith('peer', 'restarted', 'stopped', 'disconnected').filter((node) => !receivers.has(node));
@@ -221,7 +220,7 @@ function analyzeSessions(recording: Recording) {
     const room = recording.roomOf(seq);
     const session = room * nodes.texts.length + node;
     if (kind === 'delivered') {
-      const first = getOrCreate(firstDeliveries, room, () => seq);
+      const first = firstDeliveries.getOrInsert(room, seq);
       hasTwoReceivers ||= recording.nodeOf(first) !== node;
       if (hasDelivered.get(session)) hasPredecessor[recording.messageOf(seq)] = 1;
       else starts.add(recording.messageOf(seq));

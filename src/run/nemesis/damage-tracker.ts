@@ -15,7 +15,6 @@
  */
 
 import { assert, defined } from '../../base/assert.ts';
-import { getOrCreate } from '../../base/maps.ts';
 import type { ClusterStatus } from '../../checker/index.ts';
 import { groupOf, hasServersBesidePeers } from '../../contract/groups.ts';
 import type { NodeId, Property, Protocol, ViolationDetails } from '../../contract/index.ts';
@@ -71,7 +70,7 @@ export class DamageTracker implements Property {
     this.#nodes = nodes;
     if (!hasServersBesidePeers(nodes)) return;
     for (const [index, node] of nodes.entries())
-      if (node.role === 'server') getOrCreate(this.#tiers, groupOf(node), () => []).push(index + 1);
+      if (node.role === 'server') this.#tiers.getOrInsertComputed(groupOf(node), () => []).push(index + 1);
   }
 
   /**

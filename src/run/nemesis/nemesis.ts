@@ -6,7 +6,6 @@
 
 import { assert, defined } from '../../base/assert.ts';
 import { itemAt } from '../../base/lists.ts';
-import { getOrCreate } from '../../base/maps.ts';
 import type { NodeId } from '../../contract/index.ts';
 import { longestFaultUs } from '../../scenario/faults/action.ts';
 import { FaultContext, type FaultContextOptions } from '../../scenario/faults/context.ts';
@@ -298,7 +297,7 @@ export class Nemesis {
   #startRecorded(rule: number, timing: RecordedTiming, startUs: number): void {
     const { nth, when } = timing;
     if ('after' in when) {
-      getOrCreate(this.#waiting, when.after, () => []).push({ rule, nth, delayUs: when.delayUs });
+      this.#waiting.getOrInsertComputed(when.after, () => []).push({ rule, nth, delayUs: when.delayUs });
       return;
     }
     const queue = isRepeated(timing) ? this.#last : this.#simulator;

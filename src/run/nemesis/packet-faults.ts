@@ -3,7 +3,6 @@
  * lost segment into a delay, unless an endpoint closes the connection before the retransmission. If the retransmission
  * is lost too, an endpoint may give up silently, so the connection then also counts as broken.
  */
-import { getOrCreate } from '../../base/maps.ts';
 import type { RunFaults } from '../../checker/index.ts';
 import type { NodeId } from '../../contract/index.ts';
 import type { PacketWatcher } from '../../simulator/index.ts';
@@ -53,7 +52,7 @@ class UnrepairedLosses {
    * still has lost segments.
    */
   breaksConnection(from: NodeId, { connection, kind, sequence }: TcpPacket, isLost: boolean, atUs: number): boolean {
-    const segments = getOrCreate(this.#byConnection, connection, () => new Set<LostSegment>());
+    const segments = this.#byConnection.getOrInsertComputed(connection, () => new Set<LostSegment>());
     const original = [...segments].find(
       (each) => each.from === from && each.kind === kind && each.sequence === sequence,
     );

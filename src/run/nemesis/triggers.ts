@@ -4,7 +4,6 @@
  */
 
 import { itemAt } from '../../base/lists.ts';
-import { getOrCreate } from '../../base/maps.ts';
 import type { NodeId } from '../../contract/index.ts';
 import {
   awaitsWrite,
@@ -75,7 +74,7 @@ export class Triggers {
   reset(rule: number): void {
     this.#matchCounts[rule] = 0;
     for (const pattern of patternsOf(itemAt(this.#rules, rule).timing))
-      getOrCreate(this.#rulesByTopic, topicOfPattern(pattern, this.#sendsBytes), () => new Set()).add(rule);
+      this.#rulesByTopic.getOrInsertComputed(topicOfPattern(pattern, this.#sendsBytes), () => new Set()).add(rule);
   }
 
   /** Returns false if the rule may inject only `between` two events, and that window is currently closed. */
@@ -121,7 +120,7 @@ export class CrashPointNames {
   readonly #counts = new Map<CrashPoint['effect'], number[]>();
 
   count({ effect, node }: CrashPoint): void {
-    const byNode = getOrCreate(this.#counts, effect, () => []);
+    const byNode = this.#counts.getOrInsertComputed(effect, () => []);
     byNode[node] = (byNode[node] ?? 0) + 1;
   }
 

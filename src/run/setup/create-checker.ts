@@ -4,7 +4,6 @@
  */
 
 import { itemAt } from '../../base/lists.ts';
-import { getOrCreate } from '../../base/maps.ts';
 import { Checker, type CheckerOptions, ClusterStatus } from '../../checker/index.ts';
 import { hasServersBesidePeers } from '../../contract/groups.ts';
 import type {
@@ -141,7 +140,7 @@ function mayAllRestart({ model }: RunSetup['scenario'], { nodes }: Layout): bool
 function otherUsersOf({ nodes }: Layout): ReadonlyMap<NodeId, readonly NodeId[]> {
   const users = new Map<NodeId, NodeId[]>();
   for (const [index, { runsOn }] of nodes.entries())
-    if (runsOn !== undefined) getOrCreate(users, runsOn, () => []).push(index + 1);
+    if (runsOn !== undefined) users.getOrInsertComputed(runsOn, () => []).push(index + 1);
   return users;
 }
 

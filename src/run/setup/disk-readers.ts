@@ -1,6 +1,5 @@
 /** Wraps and verifies a protocol's disk readers: the user code that parses a node's durable files for the checker. */
 
-import { getOrCreate } from '../../base/maps.ts';
 import type {
   ContractViolation,
   DiskReader,
@@ -184,7 +183,7 @@ function firstMismatch(
     if (!isSameMessage(durable, next))
       return describeMismatch(`message ${nth}`, durableText(durable), durableText(next));
     const { room, messageId, slot } = durable;
-    getOrCreate(held, room, () => new Set()).add(messageId);
+    held.getOrInsertComputed(room, () => new Set()).add(messageId);
     if (!incremental.holds(slot) || !rebuilt.holds(slot))
       return `lists ${messageId} at ${slotText(slot)} in contents(), but returns false from holds() for that slot`;
     const voters = incremental.votersAt(slot);

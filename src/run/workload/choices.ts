@@ -3,7 +3,6 @@
  * example, is drawn without regard to the room, and membership is checked later.
  */
 
-import { getOrCreate } from '../../base/maps.ts';
 import type { NodeId, Operation, RoomId, RoomSpec } from '../../contract/index.ts';
 import type { Range, WorkloadPlan } from '../../scenario/types.ts';
 import { type Decision, type Decisions, uniformBelow } from '../../simulator/random/index.ts';
@@ -105,7 +104,7 @@ export class Membership {
     if (operation.kind !== 'join' && operation.kind !== 'leave') return;
     const client = this.#numbers.get(node);
     if (client === undefined) return;
-    const members = getOrCreate(this.#members, operation.room, () => new Set());
+    const members = this.#members.getOrInsertComputed(operation.room, () => new Set());
     if (operation.kind === 'join') members.add(client);
     else members.delete(client);
   }

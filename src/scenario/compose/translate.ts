@@ -3,7 +3,6 @@
  * its context.
  */
 
-import { getOrCreate } from '../../base/maps.ts';
 import { errorAt, type ScenarioError } from '../errors.ts';
 import { sortedEntries, sortedKeys } from '../values/fields.ts';
 import type { Issue } from '../values/units.ts';
@@ -140,9 +139,9 @@ function errorsOf(
   const groups = new Map<string, { file: string; issue: Issue; services: Set<string> }>();
   for (const { service, part, content: issue } of issues) {
     const file = fileOf(service, part);
-    getOrCreate(groups, `${file} ${issue.problem}`, () => ({ file, issue, services: new Set<string>() })).services.add(
-      service,
-    );
+    groups
+      .getOrInsertComputed(`${file} ${issue.problem}`, () => ({ file, issue, services: new Set<string>() }))
+      .services.add(service);
   }
   return [...groups.values()].map(({ file, issue, services }) => {
     const subject = `${services.size === 1 ? 'service' : 'services'} ${[...services].join(', ')}`;

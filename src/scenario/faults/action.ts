@@ -1,6 +1,5 @@
 /** Builds the action of a fault in code, and reads or changes its length, whichever key holds that length. */
 
-import { getOrCreate } from '../../base/maps.ts';
 import { mapping } from '../values/fields.ts';
 import { type CutShape, type Nodes, targetOf } from '../values/targets.ts';
 import { exactly, type Range } from '../values/units.ts';
@@ -22,7 +21,7 @@ export type PartialAction<Action = FaultAction> = Action extends FaultAction
 const defaultsByVerb = new Map<string, object>();
 
 export function completeAction({ forUs, ...given }: PartialAction): FaultAction {
-  const defaults = getOrCreate(defaultsByVerb, given.verb, () => mapping(kindOf(given).keys).parse({}));
+  const defaults = defaultsByVerb.getOrInsertComputed(given.verb, () => mapping(kindOf(given).keys).parse({}));
   const action = {
     ...defaults,
     ...given,

@@ -1,6 +1,5 @@
 /** The state that all faults of a run share, and the timers that end them. */
 
-import { getOrCreate } from '../../base/maps.ts';
 import type { Model, NodeId } from '../../contract/index.ts';
 import type { FaultTarget, SimulatorControl } from './control.ts';
 import { Extensions } from './extensions.ts';
@@ -68,7 +67,7 @@ export class FaultContext {
    * injection. A fault uses the map to avoid hitting a node that it already affects.
    */
   affectedBy(fault: string): Map<NodeId, number> {
-    return getOrCreate(this.#affected, fault, () => new Map());
+    return this.#affected.getOrInsertComputed(fault, () => new Map());
   }
 
   /** Whether the fault model allows all these nodes to go down now. If not, the caller must not inject the fault. */

@@ -1,7 +1,6 @@
 /** Makes the random decisions of one fault. Each decision has a name, such as `lasts` for the fault's duration. */
 
 import { defined } from '../../base/assert.ts';
-import { getOrCreate } from '../../base/maps.ts';
 import { neverFails } from '../../contract/groups.ts';
 import type { NodeId } from '../../contract/index.ts';
 import { type FaultDecision, type FaultId, ruleName, uniformBelow } from '../../simulator/random/index.ts';
@@ -98,7 +97,7 @@ export class FaultDecisions {
    * of its predicates is true.
    */
   expectEffect(hasHappened: () => boolean): void {
-    getOrCreate(this.#context.effects, ruleName(this.#fault), () => []).push(hasHappened);
+    this.#context.effects.getOrInsertComputed(ruleName(this.#fault), () => []).push(hasHappened);
   }
 
   /** Treats the fault as effective once the node's counter `name`, such as `refused-write`, has increased. */

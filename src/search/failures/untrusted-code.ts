@@ -8,7 +8,6 @@ import { basename, dirname, join, relative, resolve } from 'node:path';
 import { ancestorsOf, contains, withForwardSlashes } from '../../base/files/folders.ts';
 import { markerName } from '../../base/files/output-names.ts';
 import { kindOfPath, readFolder } from '../../base/files/read.ts';
-import { getOrCreate } from '../../base/maps.ts';
 import { InputError } from '../../scenario/errors.ts';
 import { trackedFilesIn } from '../load/git.ts';
 import type { LoadCheck } from '../load/load-protocol.ts';
@@ -61,7 +60,7 @@ export class UntrustedCode implements LoadCheck {
   }
 
   #trackedIn(folder: string): ReadonlySet<string> {
-    return getOrCreate(this.#tracked, folder, () => new Set(trackedFilesIn(folder)));
+    return this.#tracked.getOrInsertComputed(folder, () => new Set(trackedFilesIn(folder)));
   }
 
   #refusal(problem: string, folder: string): InputError {

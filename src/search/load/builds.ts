@@ -4,7 +4,6 @@ import { existsSync, readFileSync, realpathSync } from 'node:fs';
 import { cpus, release } from 'node:os';
 import { basename } from 'node:path';
 import { contains } from '../../base/files/folders.ts';
-import { getOrCreate } from '../../base/maps.ts';
 import {
   basePythonOf,
   binariesOf,
@@ -51,7 +50,7 @@ export function buildsOf(programs: readonly ProgramPlan[], folder: string): Read
     const binaries = versionsOf(program).flatMap((version) => [...binariesOf(version, folder)]);
     const browser = isPageProgram(program, folder) ? browserFilesOf(sourceRoot).binary : undefined;
     if (browser !== undefined) binaries.push(['Chromium', browser]);
-    for (const [name, path] of binaries) getOrCreate(builds, name, () => binaryBuild(path, sourceRoot));
+    for (const [name, path] of binaries) builds.getOrInsertComputed(name, () => binaryBuild(path, sourceRoot));
     const image = imageBuild(program, folder);
     if (image !== undefined) builds.set(`the image of ${program.name}`, image);
     const next = imageBuild({ ...program, image: program.upgrade?.image }, folder);
@@ -91,7 +90,7 @@ function binaryBuild(path: string, project: string): Build {
     id,
     isOwn,
     // Finding the version may execute the binary, and a project's files must never run outside the sandbox.
-    release: () => (contains(project, real) ? undefined : getOrCreate(releasesById, id, findRelease).name),
+    release: () => (contains(project, real) ? undefined : releasesById.getOrInsertComputed(id, findRelease).name),
     commandsToInstall: (other) => (debianReleasePattern.test(other) ? [`sudo apt-get install ${other}`] : []),
   };
 }

@@ -11,7 +11,6 @@ import { unlessFileError } from '../../base/files/file-error.ts';
 import { ancestorsOf } from '../../base/files/folders.ts';
 import { isInProject, projectOf } from '../../base/files/project.ts';
 import { kindOfPath, readFolder, readText } from '../../base/files/read.ts';
-import { getOrCreate } from '../../base/maps.ts';
 import { namedCredentialsIn } from '../../base/named-credentials.ts';
 import { lazySecrets, looksRandom, masked } from '../../base/secrets.ts';
 import type { InvalidScenario, ParsedScenario, ProgramPlan } from '../../scenario/index.ts';
@@ -62,7 +61,7 @@ export function credentialFinder(sources: Sources, folder: string): SystemUnderT
       ...envFilesOfIncludes(sources.services?.composeFiles ?? []),
     ];
     const files = [...knownFiles, ...envFilesAmong(filesRead)].map((file) => resolve(folder, file));
-    const ignored = files.flatMap((file) => getOrCreate(byFile, file, () => ignoredValuesOf(file)));
+    const ignored = files.flatMap((file) => byFile.getOrInsertComputed(file, () => ignoredValuesOf(file)));
     const others = [...ignored, ...ofSets, ...sent].filter((value) => !isPublic(value));
     return [...new Set([...credentialsOf(sources, folder, filesRead), ...others])];
   };

@@ -8,7 +8,6 @@ import { dirname, extname, relative, resolve } from 'node:path';
 import type { Jiti, TransformOptions, TransformResult } from 'jiti';
 import { FileError } from '../../base/files/file-error.ts';
 import { readText } from '../../base/files/read.ts';
-import { getOrCreate } from '../../base/maps.ts';
 import * as bytes from '../../contract/bytes/index.ts';
 import type { ContractViolation, Protocol } from '../../contract/index.ts';
 import * as contract from '../../contract/index.ts';
@@ -194,7 +193,7 @@ class CompiledModule {
       const module = { exports: {} };
       modules.set(run, module);
       const require = (name: string) => {
-        const imported = getOrCreate(imports, name, () => find(name));
+        const imported = imports.getOrInsertComputed(name, () => find(name));
         return imported instanceof CompiledModule ? imported.evaluate(modules) : imported;
       };
       require.resolve = jiti.resolve;

@@ -6,7 +6,6 @@ import { relative, resolve } from 'node:path';
 import { withForwardSlashes } from '../../base/files/folders.ts';
 import { isInProject, projectOf } from '../../base/files/project.ts';
 import { calleeAt, isCodeFile, linesOfCode, readIfPossible } from '../../base/files/source-text.ts';
-import { getOrCreate } from '../../base/maps.ts';
 import type { SourceFinder, SourceLine } from '../../simulator/index.ts';
 import { runUnguarded } from '../../simulator/sandbox/guard.ts';
 import { ownerOfCode, projectLocation } from '../../simulator/sandbox/stack-trace.ts';
@@ -53,7 +52,7 @@ export class ProtocolSources implements SourceFinder {
     const callers: NodeJS.CallSite[] = [];
     for (const [index, frame] of frames.entries()) {
       const file = frame.getFileName() ?? '';
-      const owner = getOrCreate(this.#owners, file, () => runUnguarded(() => ownerOfCode(file)));
+      const owner = this.#owners.getOrInsertComputed(file, () => runUnguarded(() => ownerOfCode(file)));
       if (file === batchScript || owner === 'shipped-protocol') break;
       if (owner !== 'project') continue;
       callers.push(frame);
@@ -69,7 +68,7 @@ export class ProtocolSources implements SourceFinder {
     if (!this.#modules.includes(resolve(location.file)) && !isInProject(projectOf('.'), location.file))
       return undefined;
     const file = withForwardSlashes(relative('.', resolve(location.file)));
-    const text = getOrCreate(this.#texts, file, () => readIfPossible(file));
+    const text = this.#texts.getOrInsertComputed(file, () => readIfPossible(file));
     // The file may have been edited since it was loaded, or a loader may have compiled it without a source map.
     const isCall = calleeAt(linesOfCode(text ?? '')[location.line - 1] ?? '', location.column) !== undefined;
     return isCall ? { file, line: location.line } : undefined;

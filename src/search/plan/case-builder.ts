@@ -1,6 +1,5 @@
 /** Turns tests into scripts of timed operations and faults, estimates their cost, and puts them into cases. */
 
-import { getOrCreate } from '../../base/maps.ts';
 import { scenarioOfRun } from '../../run/index.ts';
 import type { FaultAction } from '../../scenario/faults/index.ts';
 import { type Case, classesOf, type Scenario } from '../../scenario/index.ts';
@@ -174,7 +173,7 @@ export class CaseBuilder {
 
   /** Returns the test's script with the default durations and counts. The result is cached. */
   scriptOf(test: Test): Script {
-    return getOrCreate(this.#scripts, test, () => this.#write(test, this.newScript()));
+    return this.#scripts.getOrInsertComputed(test, () => this.#write(test, this.newScript()));
   }
 
   /**

@@ -4,7 +4,6 @@
  */
 
 import { defined } from '../../base/assert.ts';
-import { getOrCreate } from '../../base/maps.ts';
 import { groupOf } from '../../contract/groups.ts';
 import { buildNodeLayout, SetupError, scenarioOfRun, shortRunName, topologyOf } from '../../run/index.ts';
 import { randomFaultRates } from '../../scenario/fault-catalogue.ts';
@@ -112,7 +111,7 @@ export class Chaos {
   }
 
   #builderOf(profile: Profile): CaseBuilder {
-    return getOrCreate(this.#builders, profile, () => new CaseBuilder(this.#input, this.#scenario, profile));
+    return this.#builders.getOrInsertComputed(profile, () => new CaseBuilder(this.#input, this.#scenario, profile));
   }
 
   /** Builds the test plan. If `selection` is given, the profiling runs are followed only by the tests that it names. */

@@ -4,7 +4,6 @@
  * one class cannot spoil the tests of another.
  */
 import { lastOf } from '../../base/lists.ts';
-import { getOrCreate } from '../../base/maps.ts';
 import type { CaseBuilder } from './case-builder.ts';
 import type { Test } from './generators/combine.ts';
 import { browserStartsOf } from './pages.ts';
@@ -82,7 +81,7 @@ export function groupsOf(tests: Group, builder: CaseBuilder, { maxSize, costsInR
     };
     const canAfford = (group: OpenGroup) =>
       group.cost + cost <= group.maxCost && group.virtualUs + endUs <= limits.virtualUs;
-    const candidates = placeInRun === 'alone' ? [] : getOrCreate(groupsByKey, sharingKeyOf(script), () => []);
+    const candidates = placeInRun === 'alone' ? [] : groupsByKey.getOrInsertComputed(sharingKeyOf(script), () => []);
     let group = candidates.find((each) => hasPlace(each) && canAfford(each));
     if (group === undefined) {
       group = { tests: [], maxCost: maxCostAt(groups.length), cost: 0, virtualUs: 0, hasStart: false, hasEnd: false };

@@ -4,7 +4,6 @@
  */
 
 import { z } from 'zod';
-import { getOrCreate } from '../../base/maps.ts';
 
 export interface Aggregate<Value> {
   readonly schema: z.ZodType<Value>;
@@ -68,7 +67,7 @@ const maxDistinct = 100;
 export function distinct<Value extends string | object>(schema: z.ZodType<Value>): Aggregate<readonly Value[]> {
   const jsons = new WeakMap<object, string>();
   const textOf = (value: string | object) =>
-    typeof value === 'string' ? value : getOrCreate(jsons, value, () => JSON.stringify(schema.parse(value)));
+    typeof value === 'string' ? value : jsons.getOrInsertComputed(value, () => JSON.stringify(schema.parse(value)));
   return {
     schema: z.array(schema),
     empty: [],

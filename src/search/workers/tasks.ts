@@ -4,7 +4,6 @@
  */
 
 import { defined } from '../../base/assert.ts';
-import { getOrCreate } from '../../base/maps.ts';
 import type { NoCount } from '../../judge/gate.ts';
 import { SetupError } from '../../run/index.ts';
 import type { InvalidScenario, ScenarioError } from '../../scenario/index.ts';
@@ -111,7 +110,7 @@ export function openTaskRunner(sources: readonly SuiteSource[], wrapTask?: TaskW
     }
     const { input, protocol } = source;
     const chosen =
-      typeof protocol === 'string' ? getOrCreate(protocols, protocol, () => chooseProtocol(protocol)) : protocol;
+      typeof protocol === 'string' ? protocols.getOrInsertComputed(protocol, () => chooseProtocol(protocol)) : protocol;
     return lazy(() => ({ prepared: requirePrepared(prepare(input, chosen)) }));
   });
   return {

@@ -1,5 +1,4 @@
 import { assert } from '../../base/assert.ts';
-import { getOrCreate } from '../../base/maps.ts';
 import type { LinkOutage, NodeId } from '../../contract/index.ts';
 import type { EventLog } from '../engine/event-log.ts';
 import type { Links } from '../engine/trace.ts';
@@ -86,7 +85,7 @@ export class LinkControl {
   #detailOf(fault: LinkFault): Links {
     const { from, to, packets }: AffectedTraffic = fault;
     const isLossy = fault.kind === 'grey' && fault.lossPpm > 0;
-    const id = getOrCreate(this.#ids, fault, () => ++this.#lastId);
+    const id = this.#ids.getOrInsertComputed(fault, () => ++this.#lastId);
     return { id, from: [...from], to: [...to], ...(packets !== undefined && { packets }), ...(isLossy && { isLossy }) };
   }
 

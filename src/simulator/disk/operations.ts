@@ -4,7 +4,6 @@
  * device.
  */
 
-import { getOrCreate } from '../../base/maps.ts';
 import type { DiskCallback, DiskError, NodeId } from '../../contract/index.ts';
 import { hashAppend, hashDiskValue, hashString } from '../digest/value-hash.ts';
 import type { LatencyDistribution } from '../engine/latency.ts';
@@ -198,7 +197,7 @@ export class DiskOperations {
   }
 
   #seriesOf(kind: DiskOperationKind, maskedName: string): OperationSeries {
-    const kinds = getOrCreate(this.#series, maskedName, () => new Map<DiskOperationKind, OperationSeries>());
+    const kinds = this.#series.getOrInsertComputed(maskedName, () => new Map<DiskOperationKind, OperationSeries>());
     let series = kinds.get(kind);
     if (series === undefined) {
       const latency = this.#latency;

@@ -6,7 +6,6 @@
  *
  * A crash inside a handler has already chosen which of that handler's packets leave, so it loses only earlier ones.
  */
-import { getOrCreate } from '../../base/maps.ts';
 import type { Model, NodeId } from '../../contract/index.ts';
 import type { SimNode } from '../nodes/node.ts';
 import type { Decisions } from '../random/index.ts';
@@ -46,7 +45,7 @@ export class CrashedSenders {
     if (spec.hasSendBuffers) return;
     const keepsLastEvent = fault === 'crash' && interruption !== undefined;
     const crash: Crash = { node: name, incarnation, lastEvent, keepsLastEvent, counts: new Map(), gaps: new Set() };
-    getOrCreate(this.#crashes, id, () => []).push(crash);
+    this.#crashes.getOrInsertComputed(id, () => []).push(crash);
     this.hasAny = true;
   }
 

@@ -1,6 +1,5 @@
 /** Keeps the packets of each directed link in order, under `links: fifo`. */
 import { assert, defined } from '../../base/assert.ts';
-import { getOrCreate } from '../../base/maps.ts';
 import type { NodeId } from '../../contract/index.ts';
 
 interface Link {
@@ -49,7 +48,7 @@ export class FifoLinks {
   #linkOf(slot: number, to: NodeId): Link {
     while (this.#links.length <= to) this.#links.push(undefined);
     this.#links[to] ??= new Map();
-    return getOrCreate(this.#links[to], this.#inFlight.from(slot), newLink);
+    return this.#links[to].getOrInsertComputed(this.#inFlight.from(slot), newLink);
   }
 }
 

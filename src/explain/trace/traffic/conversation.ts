@@ -2,7 +2,6 @@
  * Decodes both directions of a TCP connection, whatever its port. The first bytes decide its protocol, until an upgrade
  * by HTTP 101 or a TLS handshake. If they decide nothing, each write is shown as text or as its size.
  */
-import { getOrCreate } from '../../../base/maps.ts';
 import { Queue } from '../../../base/queue.ts';
 import type { NodeId } from '../../../contract/index.ts';
 import type { Opening } from '../../../simulator/index.ts';
@@ -80,7 +79,11 @@ export class Conversation {
   #read(from: NodeId, bytes: string): readonly Decoded[] {
     this.#client ??= from;
     const isClient = from === this.#client;
-    const stream = getOrCreate(this.#streams, from, () => ({ pending: '', missing: 0, isAligned: !this.#hasGap }));
+    const stream = this.#streams.getOrInsertComputed(from, () => ({
+      pending: '',
+      missing: 0,
+      isAligned: !this.#hasGap,
+    }));
     const tail = bytes.slice(0, stream.missing);
     stream.missing -= tail.length;
     const fresh = bytes.slice(tail.length);

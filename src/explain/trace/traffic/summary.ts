@@ -2,7 +2,6 @@
  * Summarizes the network packets of programs. Few packets are ever shown, so the summary is computed on demand and not
  * stored.
  */
-import { getOrCreate } from '../../../base/maps.ts';
 import type { AnyPacket, NodeId } from '../../../contract/index.ts';
 import { isSegment } from '../../../run/mentions.ts';
 import { isPacketEntry, type TraceEntry } from '../../../simulator/index.ts';
@@ -37,7 +36,7 @@ export function segmentFollower(): (entry: TraceEntry) => void {
     if (!isPacketEntry(entry) || (entry.what !== 'send' && entry.what !== 'lost')) return;
     const { node, detail: packet } = entry;
     if (!isSegment(packet)) return;
-    const { conversation, sentBytes } = getOrCreate(connections, `${packet.connection} ${packet.epoch}`, () => ({
+    const { conversation, sentBytes } = connections.getOrInsertComputed(`${packet.connection} ${packet.epoch}`, () => ({
       conversation: new Conversation(),
       sentBytes: new Map<NodeId, number>(),
     }));

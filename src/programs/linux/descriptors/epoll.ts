@@ -3,7 +3,6 @@
  * all waiters, as the manual allows.
  */
 
-import { getOrCreate } from '../../../base/maps.ts';
 import type { Call, CallTable, Result } from '../kernel/call.ts';
 import { fail } from '../kernel/errno.ts';
 import { array, type CValue } from '../kernel/struct.ts';
@@ -105,7 +104,7 @@ class Epoll extends OpenDescription {
       onChange: () => this.#onChange(interest),
       onSilentChange: () => this.#enlist(interest),
     };
-    getOrCreate(this.#interests, target, () => []).push(interest);
+    this.#interests.getOrInsertComputed(target, () => []).push(interest);
     target.changes.add(interest.onChange);
     target.silentChanges.add(interest.onSilentChange);
     this.#arm(interest);

@@ -1,5 +1,4 @@
 /** Assigns inode numbers to pipes and sockets, when a program first asks for one. */
-import { getOrCreate } from '../../../base/maps.ts';
 import type { OpenDescription } from '../descriptors/description.ts';
 
 export class AnonymousInodes {
@@ -7,6 +6,6 @@ export class AnonymousInodes {
   #count = 0;
 
   numberOf(description: OpenDescription): number {
-    return getOrCreate(this.#numbers, description, () => ++this.#count);
+    return this.#numbers.getOrInsertComputed(description, () => ++this.#count);
   }
 }

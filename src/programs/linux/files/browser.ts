@@ -6,7 +6,6 @@ import { existsSync, readdirSync, readFileSync, realpathSync } from 'node:fs';
 import { createRequire } from 'node:module';
 import { homedir } from 'node:os';
 import { basename, dirname, join, resolve } from 'node:path';
-import { getOrCreate } from '../../../base/maps.ts';
 import { type MovedFiles, orUndefined } from '../../machine/files/source-tree.ts';
 
 /** `tutti/browser` follows this link. */
@@ -33,7 +32,7 @@ interface BrowserFiles extends MovedFiles {
 const byProject = new Map<string, BrowserFiles>();
 
 export function browserFilesOf(project: string): BrowserFiles {
-  return getOrCreate(byProject, project, () => {
+  return byProject.getOrInsertComputed(project, () => {
     const binary = findDownload(project) ?? systemBrowsers.find(existsSync);
     if (binary === undefined) return { mounts: [], links: [], linkFolders: [] };
     const links = [[browserLink, `${browserMount}/${basename(binary)}`] as const];

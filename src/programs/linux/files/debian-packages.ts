@@ -7,7 +7,6 @@ import { createHash } from 'node:crypto';
 import { lstatSync, readdirSync, readFileSync, realpathSync } from 'node:fs';
 import { basename, dirname, join, parse } from 'node:path';
 import { defined } from '../../../base/assert.ts';
-import { getOrCreate } from '../../../base/maps.ts';
 import type { Owner } from '../../machine/files/calls.ts';
 import { orUndefined } from '../../machine/files/source-tree.ts';
 
@@ -49,7 +48,7 @@ const known = new Map<string, PackageFiles>();
 
 /** Reads all of dpkg's lists, which may take longer than `limits.handler`. So call this before a run. */
 export function packageFilesOf(binaries: readonly string[]): PackageFiles {
-  return getOrCreate(known, binaries.join('\0'), () => findPackageFiles(binaries));
+  return known.getOrInsertComputed(binaries.join('\0'), () => findPackageFiles(binaries));
 }
 
 function findPackageFiles(binaries: readonly string[]): PackageFiles {

@@ -1,6 +1,5 @@
 /** Named pipes, as in fifo(7). Each open gets its own open file description, with one end of a pipe, or both. */
 
-import { getOrCreate } from '../../../base/maps.ts';
 import type { Inode } from '../../machine/files/inode.ts';
 import { O_ACCMODE, O_NONBLOCK, O_RDONLY, O_WRONLY, OpenDescription, POLLHUP } from '../descriptors/description.ts';
 import { KernelPipe, type PipeEnd } from '../descriptors/pipe.ts';
@@ -16,7 +15,7 @@ class Fifos {
 /** Waits until the other end has been opened. Returns a descriptor. */
 export function* openFifo({ kernel, process }: Call, inode: Inode, flags: number): Blocking<Result> {
   orFail(kernel.machine.inodes.claim(inode, 'fifo'));
-  const pipe = getOrCreate(kernel.get(Fifos).pipes, inode.original, () => new KernelPipe(0));
+  const pipe = kernel.get(Fifos).pipes.getOrInsertComputed(inode.original, () => new KernelPipe(0));
   if (flags & O_WRONLY && flags & O_NONBLOCK && !pipe.reader.isOpen) fail('ENXIO');
   const fifo = new OpenFifo(pipe, flags).retain();
   try {

@@ -2,7 +2,6 @@
  * Advisory locks: the record locks of fcntl(2), and flock(2). As on Linux, the two kinds are independent. In a shared
  * volume they hold across machines. Left out: the detection of a deadlock between machines.
  */
-import { getOrCreate } from '../../../base/maps.ts';
 import type { Inode } from '../../machine/files/inode.ts';
 import { O_ACCMODE, O_RDONLY, O_WRONLY } from '../descriptors/description.ts';
 import type { Call, Result } from '../kernel/call.ts';
@@ -109,7 +108,7 @@ export class Locks implements Subsystem {
 
   of({ original }: Inode): LockLists {
     const create = () => ({ records: new LockList(), flocks: new LockList() });
-    return getOrCreate(this.#files, original, () => getOrCreate(allLocks, original, create));
+    return this.#files.getOrInsertComputed(original, () => allLocks.getOrInsertComputed(original, create));
   }
 
   releaseAll(node: Inode, owner: Lock['owner']): void {

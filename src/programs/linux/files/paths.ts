@@ -1,7 +1,6 @@
 /** The root, working directory and umask of each process, and the meaning of a path: path_resolution(7). */
 
 import { posix } from 'node:path';
-import { getOrCreate } from '../../../base/maps.ts';
 import { isFailure } from '../../machine/failure.ts';
 import { Inode } from '../../machine/files/inode.ts';
 import { childPath } from '../../machine/files/source-tree.ts';
@@ -42,7 +41,7 @@ export class PathContexts implements Subsystem {
 
   of(process: LinuxProcess): PathContext {
     const { parent, kernel } = process;
-    return getOrCreate(this.#contexts, process, () => {
+    return this.#contexts.getOrInsertComputed(process, () => {
       if (parent !== undefined) return { ...this.of(parent) };
       return { cwd: orFail(kernel.machine.inodes.find(kernel.processSpec.cwd, true)), umask: 0o022 };
     });

@@ -8,7 +8,6 @@ import { createRequire } from 'node:module';
 import { homedir, tmpdir } from 'node:os';
 import { basename, dirname, join } from 'node:path';
 import { shippedPath } from '../../../base/installation/shipped-files.ts';
-import { getOrCreate } from '../../../base/maps.ts';
 import { isWithin, type SystemLayer } from '../../machine/files/source-tree.ts';
 import type { ProcessSpec } from '../../machine/guest.ts';
 import { nameServerAddress } from '../../machine/network/addresses.ts';
@@ -32,7 +31,7 @@ const knownMounts = new Map<string, readonly string[]>();
 
 /** Paths of the real machine, mounted at the same place. Some are symbolic links. None lies within another. */
 export function systemMounts(binaries: readonly string[]): readonly string[] {
-  return getOrCreate(knownMounts, binaries.join('\0'), () => findMounts(binaries));
+  return knownMounts.getOrInsertComputed(binaries.join('\0'), () => findMounts(binaries));
 }
 
 /** Whether every Linux program without an image sees this real path. */

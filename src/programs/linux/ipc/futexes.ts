@@ -1,5 +1,4 @@
 /** The waiters of all futexes, and the futexes that the kernel releases at exit and execve(2). See futex(2). */
-import { getOrCreate } from '../../../base/maps.ts';
 import type { Result } from '../kernel/call.ts';
 import { CallFailure, fail } from '../kernel/errno.ts';
 import type { Subsystem, Thread } from '../kernel/kernel.ts';
@@ -85,7 +84,7 @@ export class Futexes implements Subsystem {
   readonly robustLists = new WeakMap<Thread, number>();
 
   add(waiter: Waiter): void {
-    getOrCreate(this.#waiters, waiter.futex.bucket, () => []).push(waiter);
+    this.#waiters.getOrInsertComputed(waiter.futex.bucket, () => []).push(waiter);
   }
 
   has(waiter: Waiter): boolean {

@@ -6,7 +6,6 @@
  */
 import { createHash } from 'node:crypto';
 import { defined } from '../../../base/assert.ts';
-import { getOrCreate } from '../../../base/maps.ts';
 import { u64 } from '../kernel/struct.ts';
 import { processor } from '../processor/index.ts';
 import type { Effects } from '../processor/processor.ts';
@@ -104,7 +103,7 @@ class Recorder {
   }
 
   #decode(address: number) {
-    return getOrCreate(this.#code, address, () => {
+    return this.#code.getOrInsertComputed(address, () => {
       const effects = processor.effectsOf(this.#tracee.memory.peek(address, processor.instructionBytes.max), address);
       return { ...effects, isAtomic: this.#tracee.nextInstruction === 'atomic' };
     });

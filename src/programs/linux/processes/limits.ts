@@ -1,7 +1,6 @@
 /** Resource limits. Their initial values do not depend on the real machine. Only `RLIMIT_NOFILE` is enforced. */
 
 import { defined } from '../../../base/assert.ts';
-import { getOrCreate } from '../../../base/maps.ts';
 import { defaultDescriptorLimit, descriptorsOf, maxDescriptors } from '../descriptors/table.ts';
 import type { Call, CallTable, Result } from '../kernel/call.ts';
 import { fail } from '../kernel/errno.ts';
@@ -54,7 +53,9 @@ export class ResourceLimits implements Subsystem {
 
   of(process: LinuxProcess): Limit[] {
     const { parent } = process;
-    return getOrCreate(this.#processes, process, () => [...(parent === undefined ? firstLimits : this.of(parent))]);
+    return this.#processes.getOrInsertComputed(process, () => [
+      ...(parent === undefined ? firstLimits : this.of(parent)),
+    ]);
   }
 
   onProcessStart(process: LinuxProcess): void {

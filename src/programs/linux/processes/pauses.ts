@@ -3,7 +3,6 @@
  * thread runs. A runtime that times the instruction also finds it free: .NET then pauses for up to 60 ms. So the tracer
  * steps through the code after a yield, and replaces each pause with a no-op.
  */
-import { getOrCreate } from '../../../base/maps.ts';
 import type { Thread } from '../kernel/kernel.ts';
 import { processor } from '../processor/index.ts';
 import { stops } from '../tracer/ptrace.ts';
@@ -18,7 +17,7 @@ export class Pauses {
 
   planSearch(thread: Thread, stack: number): void {
     if (processor.removePause === undefined) return;
-    const searched = getOrCreate(this.#searched, thread.process.addressSpace, () => new Set<number>());
+    const searched = this.#searched.getOrInsertComputed(thread.process.addressSpace, () => new Set<number>());
     if (searched.has(stack) || searched.size === search.maxPerProcess) return;
     searched.add(stack);
     this.#searchers.add(thread);

@@ -7,7 +7,6 @@
  * earlier steps have passed (DataCollider, Erickson et al., OSDI 2010).
  */
 import { defined } from '../../../base/assert.ts';
-import { getOrCreate } from '../../../base/maps.ts';
 import { mix32, uniformBelow } from '../../../simulator/random/hash.ts';
 import type { PreemptionBudget } from '../../machine/preemption-budget.ts';
 import type { Kernel, LinuxProcess, Thread } from '../kernel/kernel.ts';
@@ -115,7 +114,7 @@ export class Preemptions {
     for (let steps = 0, pointsLeft = point; steps < maxSteps; steps++) {
       const isAtomic = tracee.nextInstruction === 'atomic';
       if (isAtomic)
-        getOrCreate(this.#atomics, thread.process, () => []).push(tracee.get(processor.registers.instruction));
+        this.#atomics.getOrInsertComputed(thread.process, () => []).push(tracee.get(processor.registers.instruction));
       if (isAtomic && (--pointsLeft === 0 || steps >= maxSteps / 2)) return this.#park(thread, durationMs, 'before');
       this.#budget.spend(1);
       const stop = tracee.singleStep();

@@ -12,7 +12,6 @@
  * 3. A unlocks the log, wakes B, and is delayed again.
  * 4. B commits before A.
  */
-import { getOrCreate } from '../../../base/maps.ts';
 import type { Call } from '../kernel/call.ts';
 import type { Kernel, LinuxProcess, Thread } from '../kernel/kernel.ts';
 import type { Wait } from '../kernel/wait.ts';
@@ -49,7 +48,7 @@ export class ThreadRequests {
   }
 
   #addReader({ thread, process }: Call): void {
-    if (getOrCreate(this.#firstReaders, process, () => thread) === thread) return;
+    if (this.#firstReaders.getOrInsert(process, thread) === thread) return;
     this.#withSeveralReaders.add(process);
     this.#kernel.machine.steps.offerLocks();
   }

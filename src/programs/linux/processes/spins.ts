@@ -7,7 +7,6 @@
  * A computation may also poll between its steps, and looks the same. So the sleeps begin late, and become frequent slowly.
  * They begin sooner for a thread that keeps yielding in the same state, because it computes nothing.
  */
-import { getOrCreate } from '../../../base/maps.ts';
 import type { MachineEvent } from '../../machine/guest.ts';
 import type { Call, Result } from '../kernel/call.ts';
 import { errno } from '../kernel/errno.ts';
@@ -95,7 +94,7 @@ export class Spins implements Subsystem {
   /** Returns the sleep of the thread after this call. Call it before the result replaces an argument in its register. */
   sleepAfter(call: Call, result: Result, waiting: Waiting): Wait | undefined {
     if (result > 0 && transfers.has(call.name)) this.#onNews();
-    const loop = getOrCreate(this.#loops, call.thread, newLoop);
+    const loop = this.#loops.getOrInsertComputed(call.thread, newLoop);
     if (result > 0) loop.yields = 0;
     if (!isPoll(call, result, waiting)) return undefined;
     const sleep = this.#countPoll(loop, targetOf(call)) ? this.#sleep(maxSleepMs, [this.#sleepers]) : undefined;

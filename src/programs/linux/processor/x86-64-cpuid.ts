@@ -3,7 +3,6 @@
  * of each process, when a binary is mapped. This misses generated code, and functions without an unwind table.
  */
 import { closeSync, fstatSync, openSync, readlinkSync, readSync, writeSync } from 'node:fs';
-import { getOrCreate } from '../../../base/maps.ts';
 import { memoryMap } from '../system/memory-map.ts';
 import { functionsOf, type ReadFile } from '../tracer/elf.ts';
 import { libc } from '../tracer/libc.ts';
@@ -63,7 +62,7 @@ function cachedOffsets(file: number, binary: Binary): readonly number[] {
   };
   // A file of the simulated disk lies in a memfd, which has no link and no lasting identity.
   if (status.nlink === 0) return cpuidOffsets(read);
-  return getOrCreate(offsetsByFile, `${status.dev} ${status.ino} ${status.ctimeMs}`, () => cpuidOffsets(read));
+  return offsetsByFile.getOrInsertComputed(`${status.dev} ${status.ino} ${status.ctimeMs}`, () => cpuidOffsets(read));
 }
 
 function cpuidOffsets(read: ReadFile): readonly number[] {

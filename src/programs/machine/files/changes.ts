@@ -4,7 +4,6 @@
  * next `flush`. As between containers on one host, the watchers of a shared volume get the changes of all machines.
  */
 import { defined } from '../../../base/assert.ts';
-import { getOrCreate } from '../../../base/maps.ts';
 import type { FileEvent } from './calls.ts';
 import type { EntryEdit, Inode } from './inode.ts';
 
@@ -64,7 +63,7 @@ export class ChangeNotifier {
       if (origin !== this) this.#flushSoon(node.path);
     };
     this.#watches.set(watch, { node, watcher });
-    getOrCreate(watchers, node.original, () => new Set()).add(watcher);
+    watchers.getOrInsertComputed(node.original, () => new Set()).add(watcher);
     return watch;
   }
 

@@ -4,7 +4,6 @@
  */
 
 import { defined } from '../../../base/assert.ts';
-import { getOrCreate } from '../../../base/maps.ts';
 import { blockBytes } from '../../../simulator/disk/blocks.ts';
 import type { PowerLoss } from '../../../simulator/disk/context.ts';
 import type { FileContent, SyncSnapshot } from '../../../simulator/disk/file-content.ts';
@@ -167,7 +166,7 @@ export class Ext4Journal {
     const isKept = (decision: DiskDecision) =>
       decision.sector === undefined
         ? !lost.has(idOf(decision))
-        : getOrCreate(sectors, idOf(decision), () => loss.isKept(decision));
+        : sectors.getOrInsertComputed(idOf(decision), () => loss.isKept(decision));
     const ending = { loss: { ...loss, isKept }, committedSequence, hasLostChanges: lost.size > 0 };
     return {
       loss: ending.loss,
@@ -214,7 +213,7 @@ export class Ext4Journal {
   }
 
   #stateOf(content: FileContent): InodeState {
-    return getOrCreate(this.#states, content, () => new InodeState());
+    return this.#states.getOrInsertComputed(content, () => new InodeState());
   }
 }
 

@@ -4,7 +4,6 @@
  */
 
 import { defined } from '../../../base/assert.ts';
-import { getOrCreate } from '../../../base/maps.ts';
 import type { FileContent, Mirror } from '../../../simulator/disk/file-content.ts';
 import type { Device } from '../../../simulator/disk/volume.ts';
 import type { Inode } from './inode.ts';
@@ -33,7 +32,7 @@ export class Mappings {
 
   /** `memory` must already hold the bytes of the file. */
   add(file: Inode, machine: object, memory: MappedMemory): void {
-    getOrCreate(this.#memories, file, () => new Map()).set(machine, memory);
+    this.#memories.getOrInsertComputed(file, () => new Map()).set(machine, memory);
     this.attach(file);
   }
 

@@ -4,7 +4,6 @@
  */
 import { posix } from 'node:path';
 import { defined } from '../../../base/assert.ts';
-import { getOrCreate } from '../../../base/maps.ts';
 import type { FileSystemModel, PowerLoss } from '../../../simulator/disk/context.ts';
 import type { FileContent } from '../../../simulator/disk/file-content.ts';
 import type { Device, Volume } from '../../../simulator/disk/volume.ts';
@@ -112,7 +111,7 @@ export class MountTable implements Volume {
   }
 
   #attach({ directory, name }: Location<Inode>, root: Inode): void {
-    getOrCreate(this.#points, directory, () => new Map()).set(name, root);
+    this.#points.getOrInsertComputed(directory, () => new Map()).set(name, root);
     this.#roots.set(root, directory);
   }
 
@@ -207,7 +206,7 @@ export class MountTable implements Volume {
   /** Records that the process keeps kernel state for this file, such as a mapping, which other machines cannot see. */
   hold(node: Inode): void {
     const share = mountOf(node)?.share;
-    if (share !== undefined) getOrCreate(share.volume.holders, node.original, () => new Set()).add(share.node);
+    if (share !== undefined) share.volume.holders.getOrInsertComputed(node.original, () => new Set()).add(share.node);
   }
 
   otherHolderOf(node: Inode): string | undefined {

@@ -2,7 +2,6 @@
  * A shared volume at one path of one machine. Each machine sees a file through an inode of its own, which has that
  * machine's path and mount mode. All other state lies in the `original`.
  */
-import { getOrCreate } from '../../../base/maps.ts';
 import type { FileStatus } from './calls.ts';
 import { Inode } from './inode.ts';
 import type { Location } from './resolve-path.ts';
@@ -30,7 +29,7 @@ export class Mount {
   }
 
   inodeOf(original: Inode): MountedInode {
-    return getOrCreate(this.#inodes, original, () => new MountedInode(original, this));
+    return this.#inodes.getOrInsertComputed(original, () => new MountedInode(original, this));
   }
 
   /** The path in the volume's overlay for a path of the machine. */

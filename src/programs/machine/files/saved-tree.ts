@@ -3,7 +3,6 @@
  * belongs to the lower layer: it moves to the simulated disk at its first change, so all runs share its bytes.
  */
 import { defined } from '../../../base/assert.ts';
-import { getOrCreate } from '../../../base/maps.ts';
 import type { FileKind, Owner } from './calls.ts';
 import { applyEdit, type Inode } from './inode.ts';
 
@@ -40,7 +39,7 @@ export function saveTree(tree: Tree): SavedNode {
     tree.changedPaths.has(node.kind === 'directory' ? `${node.path}/` : node.path) ||
     [...node.entries.values()].some(isChanged);
   const save = (node: Inode): SavedNode =>
-    getOrCreate(saved, node, () => {
+    saved.getOrInsertComputed(node, () => {
       const { kind, target, metadata } = node;
       const isMerged = kind === 'directory' && isInPlace(node);
       if (kind === 'directory' && !isMerged) for (const { name } of tree.list(node)) tree.child(node, name);
@@ -69,7 +68,7 @@ export function restoreTree(tree: Tree, root: SavedNode): void {
     for (const [name, saved] of entries) {
       let node = tree.child(directory, name);
       if (saved?.isMerged !== true || node === undefined) {
-        node = saved && getOrCreate(nodes, saved, () => inodeOf(tree, saved));
+        node = saved && nodes.getOrInsertComputed(saved, () => inodeOf(tree, saved));
         node?.addLink(directory, name);
         for (const view of ['entries', 'durableEntries'] as const) applyEdit({ directory, name, node }, view);
         tree.markChanged(directory, name);

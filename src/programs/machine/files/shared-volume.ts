@@ -4,7 +4,6 @@
  */
 import { posix } from 'node:path';
 import { defined } from '../../../base/assert.ts';
-import { getOrCreate } from '../../../base/maps.ts';
 import type { FileSystemModel, PowerLoss } from '../../../simulator/disk/context.ts';
 import type { Device } from '../../../simulator/disk/volume.ts';
 import type { SparedVolume } from '../../../simulator/index.ts';
@@ -101,7 +100,7 @@ export class SharedVolume {
   addWriter(path: string, writer: Mounter, device: Device): void {
     Object.assign(defined(this.#files, 'the files of a mounted volume').device, device);
     const region = this.#regionOf(path);
-    getOrCreate(this.#writers, region, () => new Map()).set(writer.node, writer);
+    this.#writers.getOrInsertComputed(region, () => new Map()).set(writer.node, writer);
     this.#recordIfSpared(region);
   }
 

@@ -1,5 +1,4 @@
 /** The addresses that the sockets of one machine are bound to: ports as in ip(7), and paths as in unix(7). */
-import { getOrCreate } from '../../../base/maps.ts';
 import { type FailedCall, isFailure } from '../failure.ts';
 import { acceptsAddress, isLoopback, isWildcard, unmapIpv4 } from './addresses.ts';
 import type { InetAddress, SocketAddress } from './calls.ts';
@@ -69,7 +68,7 @@ export class Bindings {
 
   /** An ephemeral port that no other connection to the destination has. Undefined if none is left. */
   takeSourcePort(socket: MachineSocket, to: InetAddress): number | undefined {
-    const taken = getOrCreate(this.#sourcePorts, `${to.address} ${to.port}`, () => new Set<number>());
+    const taken = this.#sourcePorts.getOrInsertComputed(`${to.address} ${to.port}`, () => new Set<number>());
     if (taken.size === ephemeralPorts.count) return undefined;
     const port = this.#freePort((each) => taken.has(each) || this.#ports.at(each).length > 0);
     if (port !== undefined) this.#destinations.set(socket, taken.add(port));

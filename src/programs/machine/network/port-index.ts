@@ -1,5 +1,4 @@
 /** Sockets by their local port, so that finding one costs the same however many a machine has. */
-import { getOrCreate } from '../../../base/maps.ts';
 
 export class PortIndex<Socket> {
   readonly #byPort = new Map<number, Socket[]>();
@@ -14,7 +13,7 @@ export class PortIndex<Socket> {
   }
 
   add(port: number, socket: Socket): void {
-    getOrCreate(this.#byPort, port, () => []).push(socket);
+    this.#byPort.getOrInsertComputed(port, () => []).push(socket);
   }
 
   delete(port: number, socket: Socket): void {

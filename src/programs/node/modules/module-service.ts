@@ -4,7 +4,6 @@ import { createRequire } from 'node:module';
 import { dirname, join, posix, relative, sep } from 'node:path';
 import type { TsConfigResult } from 'get-tsconfig';
 import { defined } from '../../../base/assert.ts';
-import { getOrCreate } from '../../../base/maps.ts';
 import type { SourceLine } from '../../../simulator/index.ts';
 import { debugHooks } from '../../../simulator/sandbox/debug-hooks.ts';
 import { runUnguarded } from '../../../simulator/sandbox/guard.ts';
@@ -30,7 +29,7 @@ const exportsBySource = new Map<string, unknown>();
 
 function cacheOf({ sourceRoot, file, env }: ProcessSpec): ProgramCache {
   if (caches.size > maxCachedPrograms) caches.delete(defined(caches.keys().next().value, 'the oldest cache'));
-  return getOrCreate(caches, [sourceRoot, file, env.NODE_OPTIONS, env.NODE_PATH].join(), () => ({
+  return caches.getOrInsertComputed([sourceRoot, file, env.NODE_OPTIONS, env.NODE_PATH].join(), () => ({
     lookups: new Map(),
     changeTimes: new Map(),
     code: new Map(),
@@ -119,7 +118,7 @@ export class ModuleService implements ModuleCalls {
   saveLookup(key: string, value: unknown, realPath: string | undefined): void {
     this.#cache.lookups.set(key, value);
     if (realPath !== undefined)
-      getOrCreate(this.#cache.changeTimes, realPath, () => runUnguarded(() => changeTimeOf(realPath)));
+      this.#cache.changeTimes.getOrInsertComputed(realPath, () => runUnguarded(() => changeTimeOf(realPath)));
   }
 
   loadExports(source: string): unknown {
@@ -150,7 +149,7 @@ export class ModuleService implements ModuleCalls {
     const path = this.#realPathOf(file);
     if (path === undefined) return null;
     const directory = dirname(path);
-    return getOrCreate(this.#tsconfigs, directory, () => {
+    return this.#tsconfigs.getOrInsertComputed(directory, () => {
       try {
         return runUnguarded(() => tsconfigReader().getTsconfig(directory));
       } catch (error) {

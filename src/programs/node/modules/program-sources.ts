@@ -7,7 +7,6 @@ import { SourceMap, type SourceMapPayload } from 'node:module';
 import { dirname, join, relative, resolve } from 'node:path';
 import { ancestorsOf, contains, withForwardSlashes } from '../../../base/files/folders.ts';
 import { calleeAt, isCodeFile, linesOfCode, readIfPossible } from '../../../base/files/source-text.ts';
-import { getOrCreate } from '../../../base/maps.ts';
 import type { HostCall, SourceFinder, SourceLine } from '../../../simulator/index.ts';
 import { type FrameOwner, libraryOf } from './calls.ts';
 
@@ -64,7 +63,7 @@ export class ProgramSources implements SourceFinder {
       const original = compiled.source === file.text ? originalOf(compiled.map, position) : undefined;
       return original && lineIn(path, file, original.line);
     }
-    const map = getOrCreate(this.#maps, path, () => mapOf(root, path, file.text));
+    const map = this.#maps.getOrInsertComputed(path, () => mapOf(root, path, file.text));
     const callee = calleeAt(file.lines[line - 1] ?? '', column);
     if (map === 'missing') return undefined;
     if (map === 'unneeded') return callee === undefined ? undefined : lineIn(path, file, line);
@@ -85,7 +84,7 @@ export class ProgramSources implements SourceFinder {
   }
 
   #read(root: string, path: string): ProjectFile | undefined {
-    return getOrCreate(this.#files, path, () => {
+    return this.#files.getOrInsertComputed(path, () => {
       const text = isInProject(root, path) && isCodeFile(realpathSync(path)) ? readIfPossible(path) : undefined;
       return text === undefined ? undefined : { text, lines: linesOfCode(text), changedMs: statSync(path).mtimeMs };
     });

@@ -1,7 +1,6 @@
 /** `MessageChannel`, `BroadcastChannel` and `Atomics` within one thread. Programs use them to yield and to sleep. */
 import { AsyncResource } from 'node:async_hooks';
 import { defined } from '../../../base/assert.ts';
-import { getOrCreate } from '../../../base/maps.ts';
 import { keepAlive, queueClose, queueTask, requestRealTurns, runTask, wakeUp } from './event-loop.ts';
 import { binding, internal, type NodeInternal, replace } from './system.ts';
 import { spendTime } from './time.ts';
@@ -82,7 +81,7 @@ function replacePorts(): void {
       if (closed.has(this)) return;
       unref.call(this);
       keepAlive(this, false);
-      getOrCreate(inboxes, this, () => ({ messages: [], context: new AsyncResource('MESSAGEPORT') }));
+      inboxes.getOrInsertComputed(this, () => ({ messages: [], context: new AsyncResource('MESSAGEPORT') }));
     },
     close(...args: unknown[]) {
       close.apply(this, args);

@@ -5,7 +5,6 @@
  *
  * Recording must not change the run. So each replacement that the program can see is also made in all other runs.
  */
-import { getOrCreate } from '../../../base/maps.ts';
 import type { SourceLine } from '../../../simulator/index.ts';
 import { type FrameOwner, libraryOf } from '../modules/calls.ts';
 import { currentCallbackNumber, currentContinuation, watchContinuations } from './continuations.ts';
@@ -113,7 +112,10 @@ function originOf({ source, library }: Caller): Origin | undefined {
   if (library === undefined) return undefined;
   if (!isSameLine(latestSeries.get(library)?.source, source)) latestSeries.delete(library);
   if (source === undefined) return undefined;
-  return { series: getOrCreate(latestSeries, library, () => ({ source, library })), callback: currentCallbackNumber() };
+  return {
+    series: latestSeries.getOrInsertComputed(library, () => ({ source, library })),
+    callback: currentCallbackNumber(),
+  };
 }
 
 function watchWrites(prototype: NodeInternal, name: string, note: (stream: NodeInternal) => void): void {
@@ -185,7 +187,7 @@ function findCaller(): Caller | undefined {
   let library: string | undefined;
   for (const frame of stack) {
     const file = frame.getFileName();
-    const kind = file ? getOrCreate(fileKinds, file, () => kindOf(file)) : 'hook';
+    const kind = file ? fileKinds.getOrInsertComputed(file, () => kindOf(file)) : 'hook';
     if (kind === 'hook') continue;
     // V8 appends the functions that await the running one. They may have called it long ago.
     if (kind === 'project' && frame.isAsync()) break;

@@ -5,7 +5,6 @@
  * room at once, the first move in the shard's Raft log wins.
  */
 
-import { getOrCreate } from '../../../base/maps.ts';
 import type { Host, RoomId } from '../../../contract/index.ts';
 import type { Settings } from '../state/settings.ts';
 import type { PacketOf, RaftChatPacket } from '../wire/packets.ts';
@@ -58,7 +57,7 @@ export class OperatorRequests {
   }
 
   #add(request: OperatorRequest): void {
-    const queue = getOrCreate(this.#queues, request.room, () => []);
+    const queue = this.#queues.getOrInsertComputed(request.room, () => []);
     queue.push(request);
     if (queue.length === 1) this.#sendFirst(request.room);
   }

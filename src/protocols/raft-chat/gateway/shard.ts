@@ -6,7 +6,6 @@
  */
 
 import { defined } from '../../../base/assert.ts';
-import { getOrCreate } from '../../../base/maps.ts';
 import type { Host, NodeId, RoomId } from '../../../contract/index.ts';
 import type { Effect } from '../state/entry.ts';
 import { RecentEffects } from '../state/recent-effects.ts';
@@ -208,7 +207,7 @@ export class RoutingTable {
   }
 
   #routeOf(room: RoomId): Route {
-    return getOrCreate(this.#routes, room, () => {
+    return this.#routes.getOrInsertComputed(room, () => {
       const shard = defined(this.#shards[shardOf(room, this.#shards.length) - 1], 'the shard of the room');
       return { shard, epoch: 0 };
     });

@@ -4,7 +4,6 @@
  * sides decide from their logs alone, so new leaders continue the move.
  */
 
-import { getOrCreate } from '../../../base/maps.ts';
 import type { NodeId, RoomId } from '../../../contract/index.ts';
 import { type EntryBody, messageOfEntry } from '../state/entry.ts';
 import { writeMigratingRoom } from '../state/state.ts';
@@ -138,7 +137,7 @@ export class RoomMigrator {
   }
 
   #targetLeaderOf(shard: number): { node: NodeId; hasAnswered: boolean } {
-    return getOrCreate(this.#targetLeaders, shard, () => {
+    return this.#targetLeaders.getOrInsertComputed(shard, () => {
       return { node: this.#replicaAfter(shard, 0), hasAnswered: true };
     });
   }

@@ -1,6 +1,5 @@
 /** The chat window of each client at the cursor. The HTML report draws the same windows. */
 import { useMemo } from 'preact/hooks';
-import { getOrCreate } from '../../../base/maps.ts';
 import type { Violation } from '../../../contract/index.ts';
 import { chatOf } from '../../pictures/chats/chat.ts';
 import { type ChatHistory, chatFindingsOf } from '../../pictures/chats/history.ts';
@@ -41,7 +40,7 @@ function historyOf(clients: readonly SceneNode[], lastEvent: number): ChatHistor
   const byId = new Map(sends.map(({ node, event, message }) => [message.id, { sender: node, event, message }]));
   const receivers = new Map<string, number[]>();
   for (const each of all)
-    if (each.kind === 'delivered') getOrCreate(receivers, each.message.id, () => []).push(each.node);
+    if (each.kind === 'delivered') receivers.getOrInsertComputed(each.message.id, () => []).push(each.node);
   return {
     isClient: (node) => events.has(node),
     eventsOf: (node) => events.get(node) ?? [],

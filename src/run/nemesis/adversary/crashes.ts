@@ -1,5 +1,4 @@
 /** The tactics that crash nodes. Permanent crashes are few, so a run has only one of these tactics. */
-import { getOrCreate } from '../../../base/maps.ts';
 import type { MessageId } from '../../../contract/index.ts';
 import { retiresNode } from '../../../scenario/faults/action.ts';
 import type { FaultTarget } from '../../../scenario/faults/control.ts';
@@ -57,7 +56,7 @@ export function crashSoleHolders(attack: Attack, random: RandomStream): Tactic {
   return {
     onEvent(event, node) {
       if (event.what !== 'observe' || event.name !== 'delivered') return;
-      const nodes = getOrCreate(holders, event.detail[2].id, () => []);
+      const nodes = holders.getOrInsertComputed(event.detail[2].id, () => []);
       if (!nodes.includes(node)) nodes.push(node);
     },
   };

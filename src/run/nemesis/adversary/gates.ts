@@ -4,7 +4,6 @@
  *
  * A new gate closes just before the old one opens. So a held packet waits on if its link stays closed.
  */
-import { getOrCreate } from '../../../base/maps.ts';
 import type { FaultTarget } from '../../../scenario/faults/control.ts';
 import type { RandomStream } from '../../../simulator/random/index.ts';
 import type { ChosenFault } from '../chosen-faults.ts';
@@ -110,7 +109,7 @@ export class Gates implements Tactic {
 
   #close(owner: Owner, rule: number, from: readonly FaultTarget[], to: readonly FaultTarget[]): void {
     if (from.length > 0 && to.length > 0)
-      getOrCreate(this.#closed, owner, () => []).push(this.#attack.inject(rule, from, to));
+      this.#closed.getOrInsertComputed(owner, () => []).push(this.#attack.inject(rule, from, to));
   }
 
   #open(owner: Owner): void {

@@ -10,7 +10,6 @@
  * A rare packet may also overtake its sender's disk. Then the sender can forget what it has said, and the only node that
  * has acted on the packet is cut off.
  */
-import { getOrCreate } from '../../../base/maps.ts';
 import type { FaultTarget } from '../../../scenario/faults/control.ts';
 import type { TriggerEvent } from '../../../scenario/faults/match-event.ts';
 import type { RandomStream } from '../../../simulator/random/index.ts';
@@ -96,7 +95,9 @@ export class Periods implements Tactic {
       this.#beginPeriod({ failing: [event.sender], isolated: event.node, commanded: event.node });
       return;
     }
-    const isAwaited = getOrCreate(this.#awaitedKinds, event.kind, () => random.chance(this.#habits.awaitedPercent));
+    const isAwaited = this.#awaitedKinds.getOrInsertComputed(event.kind, () =>
+      random.chance(this.#habits.awaitedPercent),
+    );
     if (!isAwaited || random.chance(30)) return;
     const eventsLeft = random.oneOf([0, 0, 0, 1, 1, 2, 3, 4]);
     if (eventsLeft === 0) this.#beginPeriod(this.#drawTargets(event));

@@ -2,7 +2,6 @@
  * Finds the rare events of a run. An event is rare if its like has not happened for one unit of time, at the same node
  * and from the same sender. So a vote is rare, and so is the first heartbeat of a new leader.
  */
-import { getOrCreate } from '../../../base/maps.ts';
 import type { NodeId } from '../../../contract/index.ts';
 import type { FaultTarget } from '../../../scenario/faults/control.ts';
 import type { TriggerEvent } from '../../../scenario/faults/match-event.ts';
@@ -39,7 +38,7 @@ export class RareEvents {
     if (kind === undefined) return undefined;
     const isSend = event.what === 'send';
     const sender = (event.what === 'receive' && this.#watched.get(event.other)) || node;
-    const latestUs = getOrCreate(isSend ? this.#sends : this.#others, kind, createTimes);
+    const latestUs = (isSend ? this.#sends : this.#others).getOrInsertComputed(kind, createTimes);
     const link = node.id * maxNodes + sender.id;
     const silenceUs = event.atUs - (latestUs.get(link) ?? Number.NEGATIVE_INFINITY);
     latestUs.set(link, event.atUs);

@@ -1,5 +1,4 @@
 /** A tactic reacts to only some kinds of rare events in one run, so that an exchange can get as far as these. */
-import { getOrCreate } from '../../../base/maps.ts';
 import type { RandomStream } from '../../../simulator/random/index.ts';
 import type { Attack } from './attack.ts';
 import type { RareEvent } from './rare-events.ts';
@@ -24,7 +23,7 @@ export class Reactions {
   }
 
   reactsTo({ kind }: RareEvent): boolean {
-    const isAwaited = getOrCreate(this.#isAwaited, kind, () => {
+    const isAwaited = this.#isAwaited.getOrInsertComputed(kind, () => {
       const isRecovery = this.#attack.victims.some(({ retired }) => retired);
       return this.#random.chance(isRecovery ? recoveryPercent : this.#awaitedPercent);
     });

@@ -5,7 +5,6 @@
  * its counter) and by virtual time. DEMi also replays by similarity (Scott et al., "Minimizing faulty executions of
  * distributed systems", NSDI 2016).
  */
-import { getOrCreate } from '../../../base/maps.ts';
 
 interface Occurrence {
   readonly id: string;
@@ -33,8 +32,8 @@ export class Alignment {
 
   /** The id of the matching occurrence in the reference run. Empty if there is none. */
   readonly translateAt = (id: string, series: string, atUs: number): string => {
-    return getOrCreate(this.#translations, id, () => {
-      getOrCreate(this.occurrences, series, () => []).push({ id, atUs });
+    return this.#translations.getOrInsertComputed(id, () => {
+      this.occurrences.getOrInsertComputed(series, () => []).push({ id, atUs });
       return this.#reference === undefined ? id : this.#match(series, this.#reference.get(series) ?? [], atUs);
     });
   };

@@ -5,7 +5,6 @@
 
 import { createHash } from 'node:crypto';
 import { isDeepStrictEqual } from 'node:util';
-import { getOrCreate } from '../../../base/maps.ts';
 import { describeKey } from '../../../checker/index.ts';
 import { type FindingKey, includesKey, isSameKey } from '../../../contract/finding-key.ts';
 import type { MessageId } from '../../../contract/index.ts';
@@ -309,7 +308,7 @@ export class CandidateRunner {
 
   /** Returns the finding keys of the case when it runs without faults and operations. Empty if that run passes. */
   #faultFreeKeys(given: Case, cluster: string): readonly FindingKey[] {
-    return getOrCreate(this.#faultFree, cluster, () => {
+    return this.#faultFree.getOrInsertComputed(cluster, () => {
       const run = this.#runWith(withoutActions(given), (options) => runUnrecorded(options, undefined));
       return typeof run === 'string' ? [] : keysOf(run.result);
     });

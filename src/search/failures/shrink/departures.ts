@@ -4,7 +4,6 @@
  * message or a fault.
  */
 
-import { getOrCreate } from '../../../base/maps.ts';
 import type { MessageId, NodeId } from '../../../contract/index.ts';
 import { idFinder, isSegment, mentions } from '../../../run/mentions.ts';
 import type { Case, FaultTime, RecordedOperation } from '../../../scenario/index.ts';
@@ -27,7 +26,7 @@ export function departuresOf(entries: readonly TraceEntry[], workloadStartUs: nu
   const waitedForConnection = new Set<MessageId | undefined>();
   const departures = new Map<MessageId, Departure>();
   for (const { what, node, detail, atUs } of entries) {
-    const queue = getOrCreate(queues, node, () => new Set());
+    const queue = queues.getOrInsertComputed(node, () => new Set());
     if (what === 'operation' && detail.kind === 'broadcast') queue.add(detail.message.id);
     if (what !== 'send' || queue.size === 0) continue;
     if (detail.kind === 'syn') waitedForConnection.add(queue.values().next().value);

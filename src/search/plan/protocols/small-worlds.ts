@@ -4,7 +4,6 @@
  */
 
 import { itemAt } from '../../../base/lists.ts';
-import { getOrCreate } from '../../../base/maps.ts';
 import { type Case, caseOf, classesOf, type Scenario } from '../../../scenario/index.ts';
 import { numberedRooms } from '../../../scenario/topology.ts';
 import { exactly, fraction } from '../../../scenario/values/units.ts';
@@ -117,8 +116,8 @@ export function smallCluster(random: RandomStream, input: ChaosInput): ProfiledC
 const knownClusters = new WeakMap<Scenario, Map<number, ProfiledCluster>>();
 
 function clusterOf(index: number, input: ChaosInput): ProfiledCluster {
-  const known = getOrCreate(knownClusters, input.scenario, () => new Map<number, ProfiledCluster>());
-  return getOrCreate(known, index, () => {
+  const known = knownClusters.getOrInsertComputed(input.scenario, () => new Map<number, ProfiledCluster>());
+  return known.getOrInsertComputed(index, () => {
     const { latencies, ...sizes } = itemAt(smallWorlds, index);
     const size = input.scenario.model.failures === 'crash-stop' ? (sizes.crashStopSize ?? sizes.size) : sizes.size;
     const trySize = (count: number) =>

@@ -1,5 +1,4 @@
 /** What small and drawn worlds share: a profiled cluster, and deadlines that fit its timing. */
-import { getOrCreate } from '../../../base/maps.ts';
 import { arePeerToPeer } from '../../../contract/groups.ts';
 import { type Case, caseOf, type Scenario } from '../../../scenario/index.ts';
 import { type Drawn, roundedUs, withDrawn } from '../drawn.ts';
@@ -31,7 +30,7 @@ const knownClusters = new WeakMap<Scenario, Map<string, ProfiledCluster>>();
 const maxKnownClusters = 200;
 
 function profiled(given: Case, input: ChaosInput): ProfiledCluster | undefined {
-  const known = getOrCreate(knownClusters, input.scenario, () => new Map<string, ProfiledCluster>());
+  const known = knownClusters.getOrInsertComputed(input.scenario, () => new Map<string, ProfiledCluster>());
   const key = JSON.stringify([given.topology, given.settings, given.network, given.disk]);
   if (known.has(key)) return known.get(key);
   if (scenarioIfFitting(input, given) === undefined) return undefined;
@@ -45,7 +44,7 @@ const knownArchitectures = new WeakMap<Scenario, boolean>();
 
 /** Whether all clients are peers, without a gateway or a replica. */
 export function hasOnlyPeers(input: ChaosInput): boolean {
-  return getOrCreate(knownArchitectures, input.scenario, () => arePeerToPeer(machinesOf(input)));
+  return knownArchitectures.getOrInsertComputed(input.scenario, () => arePeerToPeer(machinesOf(input)));
 }
 
 /** A number of faulty or lost nodes is a claim about the scenario's own cluster, and may be too high for a smaller one. */
