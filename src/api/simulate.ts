@@ -1,6 +1,5 @@
 /** `simulate()`: runs a scenario once, from a program or a test. */
 
-import { toolVersion } from '../base/installation/version.ts';
 import type { RunReport, RunResult } from '../run/index.ts';
 import { findBrokenInvariant } from '../scenario/case.ts';
 import type { Case } from '../scenario/index.ts';
@@ -60,7 +59,7 @@ export function simulate(scenario: ScenarioSource, options: SimulateOptions = {}
   const prepared = prepareScenario(scenario, options);
   const given = withInputErrors(prepared, () => caseToRun(prepared, options));
   const result = withInputErrors(prepared, () => withEvidence(explainableRun({ system: prepared, case: given })));
-  const run = { ...result, case: given, prepared, failure: () => failureOf(prepared, given, toolVersion) };
+  const run = { ...result, case: given, prepared, failure: () => failureOf(prepared, given) };
   // `prepared` contains the compose file's variables. Hide it so that a printed run or a failed assertion does not show
   // them.
   return Object.defineProperty(run, 'prepared', { enumerable: false });

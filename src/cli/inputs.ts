@@ -29,7 +29,6 @@ import { defaultFolder, type OptionValues, type scenarioOptions } from './option
 import { OutputFolder } from './output-folder.ts';
 import { caseOfChoice } from './run-plan.ts';
 import { scenariosByName, shortPath } from './scenario-names.ts';
-import { toolVersion as nameAndVersion } from './terminal.ts';
 
 /** The scenario files and regression files to run. A path is relative if it was relative on the command line. */
 export interface ScenarioFiles {
@@ -396,7 +395,7 @@ function recordFailure(given: string, prepared: PreparedScenario, ofRun: Case, r
         : usageError(given, `this run is inconclusive: ${question.reason}`, question.remedy);
     throw new NoFailureError([error]);
   }
-  const failure = failureOfRun(prepared, ofRun, nameAndVersion, ran, finding);
+  const failure = failureOfRun(prepared, ofRun, ran, finding);
   const output = new OutputFolder(defaultFolder, (problem) => {
     throw new InputError([problem]);
   });

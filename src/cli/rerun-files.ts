@@ -5,7 +5,7 @@ import type { Failure } from '../search/failures/failure.ts';
 import { failureFileName, fileStemOf } from '../search/failures/file-names.ts';
 import type { PreparedScenario } from '../search/load/prepare.ts';
 import { OutputFolder } from './output-folder.ts';
-import { type Terminal, toolVersion } from './terminal.ts';
+import type { Terminal } from './terminal.ts';
 
 export class RerunFiles {
   readonly #output: OutputFolder;
@@ -23,7 +23,7 @@ export class RerunFiles {
   /** Returns the path of the file. `run` becomes part of its name. */
   save(failure: Failure, run: string): string {
     const name = failureFileName(fileStemOf(this.#prepared), failure.finding, run);
-    this.#output.saveFailure(name, { ...failure, toolVersion });
+    this.#output.saveFailure(name, failure);
     return this.#output.pathOf(name);
   }
 }

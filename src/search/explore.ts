@@ -79,7 +79,6 @@ export interface ExplorationOptions extends PoolOptions, SeedLoopOptions, JobOpt
 }
 
 export const defaultOptions = {
-  toolVersion,
   seeds: 'default',
   forMs: undefined,
   finishesIfHealed: true,
@@ -305,7 +304,7 @@ function reportOf(plan: ExplorePlan, all: readonly Jobs[], loop: SeedLoop, optio
   });
   const lacksTime = scenarios.some((each) => each.notStarted > 0 || each.unfinished.some((run) => run.isAtDeadline));
   return {
-    toolVersion: options.toolVersion,
+    toolVersion,
     fingerprint: fingerprintOfSearch(plan, options),
     shard: options.shard ?? null,
     ended,

@@ -39,7 +39,6 @@ export interface SeedListener {
 
 export interface SeedLoopOptions {
   /** Name and version, for failure files. */
-  readonly toolVersion: string;
   /** The wall-time limit of one run. The default depends on the kind of system under test. */
   readonly timeoutMs?: number | undefined;
   /** The fraction of runs to repeat and compare, in parts per million. Any fraction above 0 includes the first run. */
@@ -193,12 +192,11 @@ export class SeedLoop {
   ): Promise<{ reply: TaskResult; ran: RanReply | undefined }> {
     const search = itemAt(this.searches, request.suite);
     const { suite, entries, base } = search.report;
-    const { toolVersion, stopOnFirst, listener } = this.#options;
+    const { stopOnFirst, listener } = this.#options;
     // The first runs of later scenarios overlap other runs, so their milestones would be mixed up.
     const isFirstScenario = search === this.searches.find(({ report }) => !report.suite.isRegression);
     const task = {
       ...request,
-      toolVersion,
       timeoutMs: this.timeoutMsOf(request),
       seen: entries.map(({ key, faults, waiver, run }) => ({ key, faults, waiver, run })),
       // A base that does not start must not block the change that repairs it.

@@ -91,7 +91,7 @@ export function searchOf(runs: readonly Partial<RunResult>[], given: Partial<Sce
 
 export function reportOf(scenarios: readonly ScenarioReport[], given: Partial<Report> = {}): JudgedReport {
   return judgeReport({
-    toolVersion: 'tutti 0.1.0',
+    toolVersion: 'tutti 0.2.0',
     fingerprint: '0123456789abcdef',
     shard: null,
     ended: 'done',
@@ -107,7 +107,7 @@ export function reportOf(scenarios: readonly ScenarioReport[], given: Partial<Re
 export function failureWith(finding: Finding, seed = '1'): Failure {
   return {
     format: failureFormat,
-    toolVersion: 'tutti 0.1.0',
+    toolVersion: 'tutti 0.2.0',
     name: 'leader-crash',
     scenario: 'scenarios/leader-crash.yaml',
     parts: {},

@@ -9,7 +9,6 @@ import { type PrepareOptions, prepareText } from './failures.ts';
 export function optionsWith(given: Partial<ExplorationOptions> = {}): ExplorationOptions {
   return {
     ...defaultOptions,
-    toolVersion: 'tutti 0',
     seeds: 3,
     selfCheckPpm: 0,
     shrinkRuns: 0,

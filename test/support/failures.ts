@@ -1,7 +1,6 @@
 /** Failures for tests, found by running a scenario until a seed fails. */
 
 import { readFileSync } from 'node:fs';
-import { toolVersion } from '../../src/base/installation/version.ts';
 import type { Protocol } from '../../src/contract/index.ts';
 import { type Failure, failureOf } from '../../src/search/failures/failure.ts';
 import { registry } from '../../src/search/load/built-in-protocols.ts';
@@ -82,5 +81,5 @@ function chosenOf(protocol: Protocol | undefined): ChosenProtocol {
 }
 
 export function failureOfSeed(prepared: PreparedScenario, seed: string): Failure | undefined {
-  return failureOf(prepared, caseOfSeed(prepared, seed), toolVersion);
+  return failureOf(prepared, caseOfSeed(prepared, seed));
 }

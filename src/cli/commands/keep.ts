@@ -147,7 +147,7 @@ function openForKeeping(given: string, request: KeepRequest): PreparedFailure {
 
 /** Another value could hide the finding, although the project is unchanged. */
 function requireRecordedValues({ failure, prepared }: PreparedFailure): void {
-  const other = runSourceOf(prepared, toolVersion).set?.find(
+  const other = runSourceOf(prepared).set?.find(
     (setting) => !failure.set?.some((recorded) => isSameSetting(recorded, setting)),
   );
   if (other === undefined) return;

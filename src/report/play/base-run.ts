@@ -3,7 +3,6 @@
  * fixed in the case, the user's actions in the page cannot shift them.
  */
 
-import { toolVersion } from '../../base/installation/version.ts';
 import { decisionsOf, nodeNamerOf, nodeNamesOf, type RunDetails, type RunOptions, runCase } from '../../run/index.ts';
 import { printCase } from '../../scenario/case-data.ts';
 import { InputError } from '../../scenario/errors.ts';
@@ -33,7 +32,7 @@ export function baseRunOf(system: PreparedScenario, given: Case, limits = drawin
   requireAtMost('nodes', nodeNamesOf({ system, case: given }).length);
   const onProgress: RunOptions['onProgress'] = ({ events }) => requireAtMost('events', events);
   const details = runCase({ system, case: given, onProgress, recordDecisions: true }, 'unjudged').details;
-  const source = withDownloadPaths(runSourceOf(system, toolVersion), savedFolder);
+  const source = withDownloadPaths(runSourceOf(system), savedFolder);
   const printedCase = printCase(listedCaseOf(given, details));
   return { saved: { ...source, digest: details.digest }, printedCase, scenario: { ...scenario, mutant } };
 }

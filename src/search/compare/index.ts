@@ -6,7 +6,6 @@
  * claims.
  */
 
-import { toolVersion } from '../../base/installation/version.ts';
 import { itemAt } from '../../base/lists.ts';
 import { idOfKey } from '../../contract/finding-key.ts';
 import { type Claim, claims, claimsRefutedBy, findingAgainst, isClaimed, judgeClaim } from '../../judge/claims.ts';
@@ -209,7 +208,7 @@ class ModelTally {
     for (const given of [{ ...drawn, guarantees }, drawn]) {
       const ran = explainableRun({ system: prepared, case: given });
       const finding = findingAgainst(claim, ran.result);
-      if (finding !== undefined) return failureOfRun(prepared, given, toolVersion, ran, finding);
+      if (finding !== undefined) return failureOfRun(prepared, given, ran, finding);
     }
     return undefined;
   }

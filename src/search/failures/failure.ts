@@ -5,6 +5,7 @@
 
 import { isAbsolute, relative } from 'node:path';
 import { withForwardSlashes } from '../../base/files/folders.ts';
+import { toolVersion } from '../../base/installation/version.ts';
 import { itemAt } from '../../base/lists.ts';
 import type { FindingKey } from '../../contract/finding-key.ts';
 import { focusOn } from '../../explain/index.ts';
@@ -167,10 +168,10 @@ export function asFound(failure: Failure): Failure {
 }
 
 /** Runs the case, and returns its failure. That is about a waived finding only if the run has no other. */
-export function failureOf(system: PreparedScenario, given: Case, toolVersion: string): Failure | undefined {
+export function failureOf(system: PreparedScenario, given: Case): Failure | undefined {
   const ran = runCase({ system, case: given, checkpoints: { every: 1 } });
   const finding = findingToShow(ran.result);
-  return finding && failureOfRun(system, given, toolVersion, ran, finding);
+  return finding && failureOfRun(system, given, ran, finding);
 }
 
 export interface ExplainedFailure {
@@ -187,7 +188,6 @@ export function withNeedsOf({ counterexample }: Failure, report: FailureReport):
 export function failureOfRun(
   prepared: PreparedScenario,
   given: Case,
-  toolVersion: string,
   { result, details }: FinishedRun,
   violation: Finding,
 ): Failure {
@@ -198,7 +198,7 @@ export function failureOfRun(
   const otherKeys = otherKeysOf(result, violation.key);
   const isTimeout = endsAtRealLimit(violation);
   return {
-    ...runSourceOf(prepared, toolVersion),
+    ...runSourceOf(prepared),
     ...(checks.length > 0 && { checks }),
     ...(folder !== undefined && { files: fileHashes(details.filesRead, folder, services) }),
     ...(Object.keys(folders).length > 0 && { folders }),
@@ -222,7 +222,7 @@ export function failureOfRun(
   };
 }
 
-export function runSourceOf(prepared: PreparedScenario, toolVersion: string): RunSource {
+export function runSourceOf(prepared: PreparedScenario): RunSource {
   const { scenario, scenarioFile, replacements, fingerprint } = prepared;
   const { protocol, mutant } = replacements;
   const set = maskedSettingsOf(prepared).filter(isOfSystem);

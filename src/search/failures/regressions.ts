@@ -99,7 +99,7 @@ function notKeptError(file: string): ScenarioError {
  * binaries and machine, which describe the code with the bug. Also drops `set`, so that each search can run the test.
  */
 export function asRegression(failure: Failure, system: PreparedScenario): Failure {
-  const renewed = { ...withRoomsInCase(failure, system), ...runSourceOf(system, failure.toolVersion) };
+  const renewed = { ...withRoomsInCase(failure, system), ...runSourceOf(system) };
   const { set, files, folders, binaries, releases, machine, architecture, checkpoints, ...regression } = renewed;
   return { ...regression, expect: 'passed' };
 }

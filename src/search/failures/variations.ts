@@ -205,7 +205,7 @@ function* allRuns(failure: Failure, system: PreparedScenario): Iterable<NamedRun
 
 function explain(ran: ExplainableRun, recorded: Failure, system: PreparedScenario): ExplainedFailure {
   const report = reportOfRerun(ran, recorded);
-  return { failure: failureOfRun(system, ran.case, recorded.toolVersion, ran, report.finding), report };
+  return { failure: failureOfRun(system, ran.case, ran, report.finding), report };
 }
 
 /** Describes a run that `asRecordedRun` has judged as failed: by the recorded finding, or else by another one. */

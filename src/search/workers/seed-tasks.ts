@@ -42,7 +42,6 @@ interface RunTask extends RunRequest {
   readonly reportsMilestones?: boolean;
   /** Whether the result keeps its counters over time. */
   readonly keepsSeries?: boolean;
-  readonly toolVersion: string;
   /** The entries so far. The reply has only those that change this list. */
   readonly seen: readonly EntryHead[];
 }
@@ -124,7 +123,7 @@ export function caseOfRun(prepared: PreparedScenario, run: PlannedRun, hooks?: P
 }
 
 function run(task: RunTask, suite: LoadedSuite, hooks: TaskHooks, limit: TimeLimit): RanReply {
-  const { planned = [], seen, toolVersion, measuresProfile } = task;
+  const { planned = [], seen, measuresProfile } = task;
   const options = { ...hooks, onProgress: limit.onProgress };
   const ran =
     'failureFile' in suite ? runRegression(suite, task.jobIndex, options) : runSeed(task, suite.prepared, options);
@@ -134,7 +133,7 @@ function run(task: RunTask, suite: LoadedSuite, hooks: TaskHooks, limit: TimeLim
   const entries = findingsToRecord(findingsToCount(ran), runIdOf(task), seen).map((head) => {
     // This report lasts until the entry is described, or for good after an interrupt.
     const report = trace ? explainFinding(trace, result, head.finding) : failureReportOf(result, head.finding);
-    return entryOf(head, failureOfRun(suite.prepared, ran.case, toolVersion, ran, report.finding), report);
+    return entryOf(head, failureOfRun(suite.prepared, ran.case, ran, report.finding), report);
   });
   const reply = { kind: 'ran', result, allowedExits, filesRead, entries, costUs: costUsOf(ran) } as const;
   const endsSearch = task.isLastIfFailed && result.verdict === 'failed';

@@ -173,7 +173,7 @@ describe('a trial', () => {
     const change = open(checkout({ receive: twice, keys }));
     const base = openBase(checkout({ receive }), [change]);
     if (timeoutMs !== undefined) await base.search({ ...defaults, timeoutMs });
-    return base.tryFailure(0, failureOf(change, caseOf(change.scenario, '1'), '')!, new Deadline());
+    return base.tryFailure(0, failureOf(change, caseOf(change.scenario, '1'))!, new Deadline());
   }
 
   it("runs the change's case on the base's code, and scales nothing", async () => {

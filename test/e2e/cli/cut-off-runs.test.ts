@@ -54,7 +54,7 @@ const repeatsAt = (count: number) => `if (count === ${count}) host.deliver(messa
 
 function cutOffRun(prepared: PreparedScenario, onProgress: (progress: Progress) => void, tracer?: { record(): void }) {
   const ran = explainableRun({ system: prepared, case: caseOf(prepared.scenario), onProgress, tracer });
-  const failure = failureOfRun(prepared, ran.case, 'tutti 0', ran, itemAt(ran.result.findings, 0));
+  const failure = failureOfRun(prepared, ran.case, ran, itemAt(ran.result.findings, 0));
   return { ...ran, prepared, failure };
 }
 

@@ -66,7 +66,7 @@ it('a failure with large messages in its case replays', async () => {
   const folder = folderWith({ ...unordered, chaos: undefined, topology: { rooms: 1 }, workload });
   const system = prepareScenario(join(folder, 'chat.yaml'), {});
   const file = join(folder, 'large.json');
-  writeFileSync(file, failureText(failureOf(system, recordedCase(statedOptions(system)), 'test')!, file));
+  writeFileSync(file, failureText(failureOf(system, recordedCase(statedOptions(system)))!, file));
   expect(readFileSync(file).length).toBeGreaterThan(500_000);
   expect((await tuttiIn(folder, ['replay', 'large.json'])).out).toContain('reproduced');
 });

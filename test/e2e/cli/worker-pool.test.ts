@@ -11,7 +11,6 @@ const options = {
 
 const runTask = (): WorkerTask => ({
   kind: 'run',
-  toolVersion: 't',
   seen: [],
   suite: 0,
   jobIndex: 0,

@@ -2,7 +2,6 @@
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { expect, it } from 'vitest';
-import { toolVersion } from '../../../src/base/installation/version.ts';
 import { caseOf } from '../../../src/scenario/index.ts';
 import { failureOf } from '../../../src/search/failures/failure.ts';
 import { failureText } from '../../../src/search/failures/file-text.ts';
@@ -33,7 +32,7 @@ ${keys}
   const system = preparedOf(scenario);
   const stated = caseOf(system.scenario);
   const given = Object.keys(tests).length === 0 ? stated : withTests(stated, tests);
-  writeFileSync(file, failureText(failureOf(system, given, toolVersion)!, file));
+  writeFileSync(file, failureText(failureOf(system, given)!, file));
   return {
     keepWith: async (env: object) => {
       const line = `env: ${JSON.stringify({ BUGS: bug, EXTENT: extent, ...env })}`;

@@ -61,7 +61,7 @@ function findFailure() {
   const failing = casesOf(prepared, 400).find(
     (each) => explainableRun({ system: prepared, case: each }).result.verdict === 'failed',
   );
-  return defined(failing && failureOf(prepared, failing, 'test'), 'a failure');
+  return defined(failing && failureOf(prepared, failing), 'a failure');
 }
 
 describe('the adversary', () => {

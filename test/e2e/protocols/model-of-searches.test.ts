@@ -101,6 +101,6 @@ it.each<[Model['faulty'], number]>([
   const operations = [{ at: '1ms', client: 'c1', broadcast: 'general', count: 2, every: '10ms' }];
   const faults = [{ after: { sent: 'data', to: 'c2' }, crash: 'c1' }];
   const prepared = peers({ failures: 'crash-stop', faulty }, { operations, faults });
-  const failure = failureOf(prepared, caseOf(prepared.scenario), 'test');
+  const failure = failureOf(prepared, caseOf(prepared.scenario));
   expect(scenarioOfRun({ system: prepared, case: shrink(prepared, failure!)!.case }).topology.clients).toBe(clients);
 });

@@ -13,7 +13,7 @@ function detailOf(detail: unknown): unknown {
 describe('a trace', () => {
   it('begins with the run and the version of the format', () => {
     const header = {
-      toolVersion: 'tutti 0.1.0',
+      toolVersion: 'tutti 0.2.0',
       scenario: 'a',
       protocol: 'b',
       mutant: null,

@@ -23,7 +23,7 @@ function sleep(ms: number): void {
 let cpuMs = 0;
 
 function compute(ms: number): void {
-  cpuMs += ms * cpuClock.overcountFactor;
+  cpuMs += ms;
   sleep(ms);
 }
 
@@ -104,7 +104,7 @@ describe('a failure, while the machine sleeps now and then', () => {
     code: protocolSystem(forgetful),
     protocolSpecifier: './forgetful.ts',
   };
-  const findFailure = () => defined(failureOf(prepared, caseOf(prepared.scenario, '1'), 'tutti 0'), 'a failure');
+  const findFailure = () => defined(failureOf(prepared, caseOf(prepared.scenario, '1')), 'a failure');
   const sleepsOften = (nth: number) => {
     if (nth % 1000 === 7) sleep(200);
   };

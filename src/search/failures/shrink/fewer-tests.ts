@@ -17,7 +17,7 @@ import { isSimpler } from './measure.ts';
 /** Returns undefined if the run has no other tests, or if the finding needs them all. */
 export function withFewerTests(
   prepared: PreparedScenario,
-  { finding: violation, case: given, toolVersion, digest, sharedRunDigest = digest }: Failure,
+  { finding: violation, case: given, digest, sharedRunDigest = digest }: Failure,
   runner: CandidateRunner,
 ): { readonly run: FailingRun; readonly failure: Failure } | undefined {
   // The file forgets the shared run, so the line that `tutti accept` writes for this run must accept that one too.
@@ -28,7 +28,7 @@ export function withFewerTests(
     assert(isSimpler(prepared, shorter, given), 'a case with fewer tests is simpler');
     const run = runner.reproduceAsGiven({ case: shorter }, failsInSameTest);
     if (run === undefined) continue;
-    const failure = failureOfRun(prepared, shorter, toolVersion, run, run.violation);
+    const failure = failureOfRun(prepared, shorter, run, run.violation);
     const origin = sharedRunDigest !== undefined && { sharedRunDigest };
     return { run, failure: { ...failure, ...origin } };
   }

@@ -137,9 +137,9 @@ interface Effort extends Pick<Counterexample, 'sizeBeforeShrinking' | 'runs' | '
 
 function shrunkFailureOf(system: PreparedScenario, saved: SavableRun, original: Failure, effort: Effort): Failure {
   const { run } = saved;
-  const { toolVersion, attack, sharedRunDigest, bisection } = original;
+  const { attack, sharedRunDigest, bisection } = original;
   // Keep `checkpoints` as the last key in the failure file.
-  const { checkpoints, ...fields } = failureOfRun(system, saved.case, toolVersion, run, run.violation);
+  const { checkpoints, ...fields } = failureOfRun(system, saved.case, run, run.violation);
   // Keep the original run's file hashes, because it may have read more files. Drop them if the code has changed since.
   const isSameCode = !changesSinceRecording(original, system).isCodeChanged;
   const files = isSameCode && original.files ? { ...original.files, ...fields.files } : fields.files;

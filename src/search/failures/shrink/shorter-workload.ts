@@ -24,7 +24,7 @@ export function withShorterWorkload(
   runner: CandidateRunner,
   onShorter?: (failure: Failure) => void,
 ): Failure {
-  const { toolVersion, digest, sharedRunDigest = digest } = given;
+  const { digest, sharedRunDigest = digest } = given;
   const origin = sharedRunDigest !== undefined && { sharedRunDigest };
   let failure = given;
   let count = given.case.workload.broadcasts;
@@ -38,7 +38,7 @@ export function withShorterWorkload(
       continue;
     }
     count = broadcasts;
-    failure = { ...failureOfRun(system, shorter, toolVersion, run, run.violation), ...origin };
+    failure = { ...failureOfRun(system, shorter, run, run.violation), ...origin };
     onShorter?.(failure);
   }
   return failure;

@@ -98,9 +98,9 @@ class FailingWorld {
   #adoptIfFailing(candidate: Case, count: number): boolean {
     const run = this.#runner.reproduceUnrecorded(candidate, undefined);
     if (run === undefined) return false;
-    const { toolVersion, digest, sharedRunDigest = digest } = this.failure;
+    const { digest, sharedRunDigest = digest } = this.failure;
     const origin = sharedRunDigest !== undefined && { sharedRunDigest };
-    this.failure = { ...failureOfRun(this.#system, candidate, toolVersion, run, run.violation), ...origin };
+    this.failure = { ...failureOfRun(this.#system, candidate, run, run.violation), ...origin };
     this.count = count;
     this.#onAdopted(this.failure, count);
     return true;

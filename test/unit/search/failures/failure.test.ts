@@ -35,13 +35,13 @@ describe('a failure', () => {
 
   it('survives writing and reading, and fails in the same way again', () => {
     const { prepared, failure: fresh } = failing(forgets, '1');
-    const recorded = failureOf(prepared, recordedCase({ system: prepared, case: fresh.case }), 'tutti 0') as Failure;
+    const recorded = failureOf(prepared, recordedCase({ system: prepared, case: fresh.case })) as Failure;
     expect(recorded.digest).toBe(fresh.digest);
     for (const failure of [fresh, recorded]) {
       const text = failureText(failure, 'failures/f.json');
       const read = readFailure(text, 'failures/f.json') as Failure;
       expect(read).toEqual(failure);
-      expect(failureText(failureOf(prepared, read.case, failure.toolVersion)!, 'failures/f.json')).toBe(text);
+      expect(failureText(failureOf(prepared, read.case)!, 'failures/f.json')).toBe(text);
     }
   });
 

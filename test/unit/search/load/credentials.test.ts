@@ -154,7 +154,7 @@ it('claims no edit for a hash of format 9, whose reader of .env missed a credent
   const recorded = partHashesOf(projectWith({}).load());
   const prepared = projectWith({ '.env': 'PASSWORD: twelve-chars' }).load();
   expect(partHashesOf(prepared)).not.toEqual(recorded);
-  const source = { ...runSourceOf(prepared, ''), format: 9, parts: recorded };
+  const source = { ...runSourceOf(prepared), format: 9, parts: recorded };
   expect(recordedPartsOf(source, prepared)).toEqual(partHashesOf(prepared));
 });
 

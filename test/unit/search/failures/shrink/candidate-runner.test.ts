@@ -31,7 +31,7 @@ it('says that a candidate runs too long if the event limit of the shrinker ends 
   if ('errors' in prepared) throw new Error(prepared.errors[0]?.message);
   const busy = { case: caseOf(prepared.scenario, '1') };
   const throwing = { ...busy.case, pins: [overrideOf('random s1/1 throws #1', 0)] };
-  const runner = new CandidateRunner(prepared, failureOf(prepared, throwing, 'tutti 0')!, { runs: 10 });
+  const runner = new CandidateRunner(prepared, failureOf(prepared, throwing)!, { runs: 10 });
   expect(runner.reproduce({ case: throwing })).toBeDefined();
   expect(runner.reproduce(busy)).toBeUndefined();
   expect(runner.verdict(busy)).toBe('runs too long');
@@ -60,7 +60,7 @@ it('rejects a candidate that fails with another key, and names that finding', ()
   );
   if ('errors' in prepared) throw new Error(prepared.errors[0]?.message);
   const throwing = { ...caseOf(prepared.scenario, '1'), pins: [overrideOf('random s1/1 throws #1', 0)] };
-  const runner = new CandidateRunner(prepared, failureOf(prepared, throwing, 'tutti 0')!, {});
+  const runner = new CandidateRunner(prepared, failureOf(prepared, throwing)!, {});
   const other = { case: { ...throwing, pins: [overrideOf('random s1/1 repeats #1', 0)] } };
   expect(runner.reproduce(other)).toBeUndefined();
   expect(runner.verdict(other)).toBe('a message is duplicated');

@@ -37,7 +37,7 @@ limits: { handler: 1500ms }
   };
   const prepared = prepare({ file: 'endless.yaml', text }, chosen);
   if ('errors' in prepared) throw new Error(prepared.errors[0]?.message);
-  const failure = failureOf(prepared, caseOf(prepared.scenario, '1'), 'tutti 0');
+  const failure = failureOf(prepared, caseOf(prepared.scenario, '1'));
   expect(limitsMs.splice(0)).toEqual([1_500]);
   const small = failure && shrink(prepared, failure, { runs: 20 });
   expect(small?.finding).toMatchObject({

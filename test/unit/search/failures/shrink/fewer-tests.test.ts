@@ -25,7 +25,7 @@ function firstSaved(needed: number) {
   let runs = 0;
   const save = ({ case: { tests } }: Failure) => saved.push({ tests: tests.map(({ name }) => name).join(''), runs });
   const limits = { deadline: new Deadline(), runs: 5, onRunEnd: () => runs++ };
-  shrinkAndSave(system, failureOf(system, given, 'tutti 0')!, limits, save);
+  shrinkAndSave(system, failureOf(system, given)!, limits, save);
   return saved[0];
 }
 

@@ -45,7 +45,7 @@ function shrunk(longestClog: string) {
   const chosen = { protocolSpecifier: protocol.name, protocol, contractViolations: [], fingerprint: '' };
   const prepared = prepare({ file: 'x.yaml', text }, chosen);
   if ('errors' in prepared) throw new Error(prepared.errors[0]?.message);
-  return shrink(prepared, failureOf(prepared, attack(caseOf(prepared.scenario, '1')), 'tutti 0')!)!;
+  return shrink(prepared, failureOf(prepared, attack(caseOf(prepared.scenario, '1')))!)!;
 }
 
 it('merges the faults of the adversary, and keeps only the nodes that they need', () => {
