@@ -1,4 +1,5 @@
 /** Provides randomized scenarios as a fast-check arbitrary, so that a property can combine them with other inputs. */
+import '../base/installation/require-node.ts';
 import * as fc from 'fast-check';
 import { type LoadedScenario, type LoadOptions, loadScenario, type ScenarioSource } from './inputs.ts';
 

@@ -3,6 +3,8 @@
  * `tutti/contract` and `tutti/bytes` instead. The type of a result's part has no name here: write `Run['counts']`.
  */
 
+import '../base/installation/require-node.ts';
+
 export type { Finding, OpenQuestion, Verdict } from '../judge/verdict.ts';
 export type { ScenarioError } from '../scenario/errors.ts';
 export type { Failure } from '../search/failures/failure.ts';

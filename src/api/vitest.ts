@@ -4,6 +4,7 @@
  * and the matcher stop before the timeout of the test, and print what they have found.
  */
 
+import '../base/installation/require-node.ts';
 import { expect, type RunnerTestCase, TestRunner } from 'vitest';
 import { escapeOutput } from '../base/escape.ts';
 import { judgementOf, withoutCoverageGaps } from '../judge/index.ts';
@@ -39,7 +40,6 @@ export interface PassOptions {
 export type RunOrExploration = Run | Exploration;
 
 declare module 'vitest' {
-  // This declaration has no type parameters, because vitest 4 has one, and vitest 5 has two.
   interface Matchers {
     /**
      * Asserts that the run, or every run of the exploration, has the verdict `passed`. If the verdict is

@@ -1,6 +1,6 @@
 /** Says what has changed since a failure file was written: the code, the scenario, the environment or tutti. */
 
-import { toolVersion } from '../base/installation/version.ts';
+import { isSupportedNode, toolVersion } from '../base/installation/version.ts';
 import { type ChangedBinary, type Changes, isOfOtherTutti } from '../search/failures/changes.ts';
 import type { Failure } from '../search/failures/failure.ts';
 import { type Fact, fact } from './summary.ts';
@@ -43,9 +43,11 @@ function describeBinary({ name, isNode, recorded, current }: ChangedBinary): str
 export function restoreFacts({ changed, changedBinaries }: Changes, command: string): Fact[] {
   if (changed !== 'environment') return [];
   const commands = [...new Set(changedBinaries.flatMap(({ restore }) => restore))];
-  const node = changedBinaries.find(({ isNode, recorded, current }) => isNode && recorded !== current)?.recorded;
-  // npm's package `node` has the official binaries, and npx puts it first on the PATH.
-  if (node !== undefined) commands.push(command.replace(/^npx/, `npx --package node@${node.slice(1)}`));
+  const otherNode = changedBinaries.find(({ isNode, recorded, current }) => isNode && recorded !== current);
+  const version = otherNode?.recorded?.slice(1);
+  // npm's package `node` has the official binaries. npx puts it first on the PATH, so tutti itself runs on it too.
+  if (version !== undefined && isSupportedNode(version))
+    commands.push(command.replace(/^npx/, `npx --package node@${version}`));
   return fact('Restore', commands, 'command');
 }
 

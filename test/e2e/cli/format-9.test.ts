@@ -1,8 +1,8 @@
 /** tutti 0.1.0 wrote the files in `fixtures/format-9`. Never record them again: users have files like these. */
-import { spawnSync } from 'node:child_process';
 import { cpSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
-import { join, resolve } from 'node:path';
+import { join } from 'node:path';
 import { expect, it } from 'vitest';
+import { toolVersion } from '../../../src/base/installation/version.ts';
 import { failureFormat } from '../../../src/search/failures/failure.ts';
 import { tuttiIn } from '../../support/scenario-folder.ts';
 import { temporaryFolder } from '../../support/temporary-folder.ts';
@@ -26,18 +26,22 @@ function project() {
 const race = 'race-not-delivered-no-fault.json';
 const others = readdirSync(join(fixtures, 'failures')).filter((name) => name !== race);
 
-it('a race replays to its finding on the Node that has recorded it, shrunk and as found', () => {
-  const { folder, read } = project();
+it('a race of a Node that tutti no longer supports is inconclusive, and no command restores that Node', async () => {
+  const { command, json } = project();
   const file = `failures/${race}`;
-  const { binaries, finding, found } = JSON.parse(read(file));
-  const tutti = ['-y', '-p', `node@${binaries['Node.js']}`, 'node', resolve('dist/cli/main.js')];
-  for (const options of found === undefined ? [[]] : [[], ['--found']]) {
-    const { stdout } = spawnSync('npx', [...tutti, 'replay', file, '--json', ...options], {
-      cwd: folder,
-      encoding: 'utf8',
-    });
-    expect(JSON.parse(stdout)).toMatchObject({ answer: 'occurs', replayed: { finding: { key: finding.key } } });
-  }
+  for (const options of [[], ['--found']])
+    expect(await json('replay', file, ...options)).toMatchObject({ answer: 'cannot-run', exitCode: 3 });
+  const { out } = await command('replay', file);
+  expect(out).toContain(`Node is ${process.version}, and was v20.20.2`);
+  expect(out).toContain('explore the unfixed code');
+  expect(out).not.toContain('Restore');
+});
+
+it('a race of another supported Node has the command that restores that Node', async () => {
+  const { command, edit } = project();
+  const file = `failures/${race}`;
+  edit(file, (text) => text.replace('"v20.20.2"', '"v26.99.0"'));
+  expect((await command('replay', file)).out).toContain(`npx --package node@26.99.0 tutti replay ${file}`);
 });
 
 it.each(others)('%s replays to its finding, shrunk and as found', async (name) => {
@@ -70,14 +74,14 @@ it('the regressions pass, and fail when their bugs are back', async () => {
 it('another run than the recorded one is non-determinism only in the present format', async () => {
   const { command, edit, json } = project();
   const file = 'failures/sync-lost-power-loss.json';
-  // The version of Node is part of the recording, and the test runs on several.
+  // The version of Node is part of the recording.
   edit(file, (text) => text.replace(/"v\d+\.\d+\.\d+"/, `"${process.version}"`));
   edit(file, (text) => text.replace('"name": "lost"', '"name": "reverted"'));
-  const { out } = await command('replay', file);
-  expect(out).toContain('an earlier build of tutti wrote the file');
+  expect((await command('replay', file)).out).toContain(`this is ${toolVersion}, and was tutti 0.1.0`);
+  edit(file, (text) => JSON.stringify({ ...JSON.parse(text), toolVersion }));
+  expect((await command('replay', file)).out).toContain('an earlier build of tutti wrote the file');
   expect(await json('replay', file)).toMatchObject({ answer: 'cannot-run', changes: { changed: 'environment' } });
-  const { toolVersion } = await json('replay', file);
-  edit(file, (text) => JSON.stringify({ ...JSON.parse(text), format: failureFormat, toolVersion }));
+  edit(file, (text) => JSON.stringify({ ...JSON.parse(text), format: failureFormat }));
   expect(await json('replay', file)).toMatchObject({ answer: 'not-deterministic', exitCode: 4 });
 });
 
