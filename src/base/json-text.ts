@@ -14,13 +14,15 @@ export class JsonDepthError extends SyntaxError {
   }
 }
 
+type Reviver = (key: string, value: unknown, context: { readonly source?: string }) => unknown;
+
 /** `JSON.parse` for users' files. @throws SyntaxError or JsonDepthError */
-export function parseJson(text: string): unknown {
+export function parseJson(text: string, reviver?: Reviver): unknown {
   if (text.length > inputLimits.jsonDepth)
     walkBrackets(text, (depth, offset) => {
       if (depth > inputLimits.jsonDepth) throw new JsonDepthError(offset);
     });
-  return JSON.parse(text);
+  return JSON.parse(text, reviver);
 }
 
 /** Calls `onOpen` for each `{` and `[` outside of strings. Returns how many of them are still open at the end. */

@@ -281,8 +281,7 @@ function hostForRoom<Packet extends AnyPacket>(
   const prefix = `${room}.`;
   return {
     ...membersOf(host),
-    // In Node 20, a spread would give each packet its own hidden class, which costs 7% of a search.
-    send: (to, packet) => host.send(to, Object.assign({}, packet, { room })),
+    send: (to, packet) => host.send(to, { ...packet, room }),
     setTimer: (name, delayUs, fire) => host.setTimer(prefix + name, delayUs, fire),
     clearTimer: (name) => host.clearTimer(prefix + name),
     disk: diskWithPrefix(host.disk, prefix),

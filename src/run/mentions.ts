@@ -118,7 +118,7 @@ class IdSearch {
 
   constructor(ids: readonly MessageId[]) {
     assert(ids.length > 0 && ids.every(isSearchable), 'no match is empty, so each search advances');
-    const escaped = ids.map((id) => id.replace(/[^\w-]/g, '\\$&'));
+    const escaped = ids.map(RegExp.escape);
     this.#anyId = new RegExp(`(?:${escaped.join('|')})(?!${restOfId})`, 'g');
     this.#characters = new Set(`${ids.join('')}+/=`);
     const prefixes = [...new Set(ids.map((id) => id.slice(0, 3)))];

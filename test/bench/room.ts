@@ -2,7 +2,6 @@
  * `npm run bench`: the cost of an event in one room of ever more members, against a bare loop with as many pending
  * events. The scenario is `raft-100k` with fewer members. The times are those of whole runs, with crashes and losses.
  */
-import { getOrCreate } from '../../src/base/maps.ts';
 import { latencyDistribution } from '../../src/simulator/index.ts';
 import { run } from '../support/run.ts';
 import { bareLoop } from './bare-loop.ts';
@@ -110,7 +109,7 @@ function growthRow(small: Cost, large: Cost): Row {
 
 export function* roomRows(): Iterable<Row> {
   const costs = new Map<number, Cost>();
-  const costAt = (members: number) => getOrCreate(costs, members, () => costOf(members));
+  const costAt = (members: number) => costs.getOrInsertComputed(members, () => costOf(members));
   for (const members of sizes) yield rowOf(costAt(members));
   yield growthRow(costAt(1_000), costAt(100_000));
   yield fanOutRow(100_000);

@@ -6,7 +6,6 @@
 import * as fc from 'fast-check';
 import { expect, it } from 'vitest';
 import { prepareScenario } from '../../src/api/inputs.ts';
-import { getOrCreate } from '../../src/base/maps.ts';
 import { defineProtocol, type Model, type NodeId } from '../../src/contract/index.ts';
 import { execute } from '../../src/run/execution.ts';
 import { traceOf } from '../../src/run/index.ts';
@@ -118,7 +117,10 @@ function linksOf(trace: readonly TraceEntry[]): readonly Link[] {
     const sender = boots.get(node);
     const receiver = boots.get(other);
     const isCorrect = () => boots.get(node) === sender && boots.get(other) === receiver;
-    const link = getOrCreate(links, `${sender}>${receiver}`, (): Link => ({ sent: [], received: [], isCorrect }));
+    const link = links.getOrInsertComputed(
+      `${sender}>${receiver}`,
+      (): Link => ({ sent: [], received: [], isCorrect }),
+    );
     link.sent.push(packetOf(entry));
     linkOfPacket.set(packetOf(entry), link);
   }

@@ -7,7 +7,6 @@
 import { readdirSync, readFileSync } from 'node:fs';
 import { posix } from 'node:path';
 import { type Expression, type Program, parseSync, Visitor } from 'oxc-parser';
-import { getOrCreate } from '../../src/base/maps.ts';
 
 /** `path` from the root of the checkout, with slashes: `src/simulator/simulator.ts`. */
 export interface SourceFile {
@@ -65,7 +64,7 @@ export function importsByFolder(files: readonly SourceFile[], layers: Layers): M
   const imports = new Map<string, Set<string>>();
   for (const file of files) {
     const folder = layerOf(posix.relative('src', file.path), layers);
-    const imported = getOrCreate(imports, folder, () => new Set<string>());
+    const imported = imports.getOrInsertComputed(folder, () => new Set<string>());
     for (const { to } of localImportsOf(file)) imported.add(layerOf(to, layers));
     imported.delete(folder);
   }
@@ -82,7 +81,8 @@ export function cyclicImports(files: readonly SourceFile[], layers: Layers): str
     .flatMap(localImportsOf)
     .filter(({ from, to }) => layerOf(from, layers) === layerOf(to, layers) && partOf(from) !== partOf(to));
   const importedParts = new Map<string, Set<string>>();
-  for (const { from, to } of crossings) getOrCreate(importedParts, partOf(from), () => new Set()).add(partOf(to));
+  for (const { from, to } of crossings)
+    importedParts.getOrInsertComputed(partOf(from), () => new Set()).add(partOf(to));
   const reachedFrom = (start: string) => {
     const reached = new Set([start]);
     for (const part of reached) for (const next of importedParts.get(part) ?? []) reached.add(next);
@@ -105,7 +105,6 @@ function localImportsOf({ path, text }: SourceFile): { from: string; to: string 
 const packages: ReadonlyMap<string, readonly string[]> = new Map([
   ['seedrandom', ['simulator/random/hash.ts']],
   ['damerau-levenshtein', ['scenario/values/wording.ts', 'run/logs/logger-lines.ts']],
-  ['tinyglobby', ['base/files/patterns.ts']],
   ['jsonc-parser', ['base/files/manifest.ts', 'search/failures/json-position.ts', 'run/logs/logger-lines.ts']],
   ['yaml', ['scenario', 'cli/add-known.ts', 'cli/init/project-start.ts']],
   [
@@ -142,7 +141,6 @@ const packages: ReadonlyMap<string, readonly string[]> = new Map([
   ['get-tsconfig', ['programs', 'cli/init/entry.ts']],
   ['tar', ['programs/images/unpacker.ts']],
   ['minizlib', ['base/platform', 'programs/images/unpacker.ts']],
-  ['fzstd', ['programs/images/unpacker.ts']],
   ['playwright-core', ['clients/browser']],
   ['preact', ['report/pictures/browser', 'report/play/browser']],
   ['buffer', ['report/play/worker/globals.ts']],

@@ -4,7 +4,7 @@ import { createHash } from 'node:crypto';
 import { copyFileSync, mkdirSync, symlinkSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { gzipSync } from 'node:zlib';
-import { Header, type HeaderData } from 'tar/header';
+import { Header, type HeaderData } from 'tar/core/raw';
 import { onTestFinished, vi } from 'vitest';
 import { processor } from '../../src/programs/linux/processor/index.ts';
 import { temporaryFolder } from './temporary-folder.ts';

@@ -86,7 +86,7 @@ async function rendered(document: string, folder: string, setup: Setup): Promise
 }
 
 function isExcerpt(shown: string, output: string): boolean {
-  const parts = shown.split(`${indent}…\n`).map((part) => part.replace(/[\\^$.*+?()[\]{}|]/g, '\\$&'));
+  const parts = shown.split(`${indent}…\n`).map(RegExp.escape);
   return parts.length > 1 && new RegExp(`^${parts.join('(?:.*\\n)*?')}$`).test(output);
 }
 

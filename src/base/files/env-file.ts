@@ -1,6 +1,6 @@
 /**
- * The one parser of `.env` files. The parser of `node:util` differs between versions of Node, keeps a byte order mark,
- * and misreads `NAME: VALUE`, which Compose and dotenv accept.
+ * The one parser of `.env` files. The parser of `node:util` keeps a byte order mark, and misreads `NAME: VALUE`,
+ * which Compose and dotenv accept.
  */
 import { parse } from 'dotenv';
 

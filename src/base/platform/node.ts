@@ -7,14 +7,14 @@ import { Script } from 'node:vm';
 import { constants, inflateRawSync } from 'node:zlib';
 import type * as minizlib from 'minizlib';
 import { shippedPath } from '../installation/shipped-files.ts';
-import { createCpuClock } from './cpu-time.ts';
+import { cpuClock } from './cpu-time.ts';
 import { heap } from './heap.ts';
 import type { Abort, Platform } from './platform.ts';
 
 const load = createRequire(import.meta.url);
 
 export const platform: Platform = {
-  cpuClock: createCpuClock(),
+  cpuClock,
   paths: {
     separator: sep,
     packageRoot: shippedPath('/'),

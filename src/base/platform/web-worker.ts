@@ -3,7 +3,7 @@ import type { Platform } from './platform.ts';
 
 export const platform: Platform = {
   // Browsers measure only wall time.
-  cpuClock: { read: performance.now.bind(performance), overcountFactor: 1 },
+  cpuClock: { read: performance.now.bind(performance) },
   paths: {
     separator: '/',
     packageRoot: 'blob:',

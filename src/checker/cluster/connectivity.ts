@@ -80,7 +80,7 @@ export class Connectivity {
   addOutage(outage: LinkOutage, nowUs: number): void {
     // If a wider outage already covers these links, they have been down since the wider outage began.
     const wider = this.#activeOutages.filter(
-      (each) => isSubset(outage.from, each.outage.from) && isSubset(outage.to, each.outage.to),
+      (each) => outage.from.isSubsetOf(each.outage.from) && outage.to.isSubsetOf(each.outage.to),
     );
     const sinceUs = Math.min(nowUs, ...wider.map((each) => each.sinceUs));
     this.#outages.push({ outage, sinceUs, endedUs: Number.POSITIVE_INFINITY });
@@ -175,10 +175,6 @@ export class Connectivity {
   #isBetweenServers({ from, to }: LinkOutage): boolean {
     return this.#servers.some((server) => from.has(server)) && this.#servers.some((server) => to.has(server));
   }
-}
-
-function isSubset(part: ReadonlySet<NodeId>, whole: ReadonlySet<NodeId>): boolean {
-  return [...part].every((node) => whole.has(node));
 }
 
 /** All nodes that are not clients. */

@@ -25,8 +25,6 @@ export interface ParsedScript {
   readonly positions: Positions;
 }
 
-const escapeRegExp = (text: string): string => text.replace(/[\\^$.*+?()[\]{}|]/g, '\\$&');
-
 /**
  * A regex for the URL of tutti's own code. Special characters become wildcards, because Node's inspector and
  * `pathToFileURL` encode them differently.
@@ -81,7 +79,7 @@ export class InspectedThread {
     const { result } = await this.session.request('Debugger.setBreakpointByUrl', {
       // V8 rejects two identical requests, but two breakpoints may map to the same code. The id makes the pattern
       // unique.
-      urlRegex: `^(?:${escapeRegExp(url)}|breakpoint ${breakpoint.breakpointId})$`,
+      urlRegex: `^(?:${RegExp.escape(url)}|breakpoint ${breakpoint.breakpointId})$`,
       ...position,
       condition: breakpoint.condition,
     });

@@ -217,7 +217,7 @@ function describeLine(line: ConsoleMessage): string {
 }
 
 function patternOfId(id: string): RegExp {
-  return new RegExp(`${id.replace(/\W/g, '\\$&')}(?!\\.?\\d)`);
+  return new RegExp(`${RegExp.escape(id)}(?!\\.?\\d)`);
 }
 
 function watcherScript({ messages, pending }: PageDefinition, followsNewest: boolean): string {

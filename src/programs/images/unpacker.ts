@@ -2,10 +2,8 @@
 import { createHash } from 'node:crypto';
 import { closeSync, mkdtempSync, openSync, readSync, statSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { Decompress } from 'fzstd';
-import { Gunzip } from 'minizlib';
-import { Header, type HeaderData } from 'tar/header';
-import { Pax } from 'tar/pax';
+import { Gunzip, ZstdDecompress } from 'minizlib';
+import { Header, type HeaderData, Pax } from 'tar/core/raw';
 import { checkedPath, FileTree, newDirectory, quoted } from './file-tree.ts';
 import { DamagedImage } from './image.ts';
 import { showProgress } from './progress.ts';
@@ -18,8 +16,8 @@ export interface TarFile {
   readonly diffId?: string | undefined;
 }
 
-/** Small, because gzip expands a chunk in memory, by up to a thousand times. */
-const chunkBytes = 64 * 1_024;
+/** Small, because zstd expands a chunk in memory, by up to 32,768 times. */
+const chunkBytes = 8 * 1_024;
 const tarBlockBytes = 512;
 const maxExtensionBytes = 2 ** 20;
 /** The bound on decompression bombs. Real images expand by two to five times. */
@@ -88,21 +86,17 @@ function* chunksOf(path: string): Generator<Buffer> {
 
 type Decompressor = (chunk: Buffer, isLast: boolean) => void;
 
-/** Goes by the first bytes, because Docker's archives have no media types. */
+/** By the first bytes of a file, because Docker's archives have no media types. */
+const compressions = { '1f8b': Gunzip, '28b52ffd': ZstdDecompress };
+
 function decompressorFor(head: Buffer, onData: (data: Buffer) => void): Decompressor {
-  const magic = head.toString('hex', 0, 4);
-  if (magic.startsWith('1f8b')) {
-    const gunzip = new Gunzip({});
-    gunzip.on('data', onData).on('error', (error) => {
-      throw error;
-    });
-    return (chunk, isLast) => (isLast ? gunzip.end() : gunzip.write(chunk));
-  }
-  if (magic === '28b52ffd') {
-    const zstd = new Decompress((data) => onData(Buffer.from(data)));
-    return (chunk, isLast) => zstd.push(chunk, isLast);
-  }
-  return onData;
+  const [, Stream] = Object.entries(compressions).find(([magic]) => head.toString('hex', 0, 4).startsWith(magic)) ?? [];
+  if (Stream === undefined) return onData;
+  const stream = new Stream({});
+  stream.on('data', onData).on('error', (error) => {
+    throw error;
+  });
+  return (chunk, isLast) => (isLast ? stream.end() : stream.write(chunk));
 }
 
 /** The bytes that follow a header. */
@@ -113,8 +107,8 @@ interface Body {
 }
 
 /**
- * Adds the entries of one tar file to the tree. The library only decodes headers: its parser refuses whiteouts with a
- * link name, which buildah and podman write.
+ * Adds the entries of one tar file to the tree. The library only decodes headers: its reader refuses the empty layers
+ * that Docker writes, and skips entries of unknown types in silence.
  */
 class TarReader {
   readonly #tree: FileTree;

@@ -3,7 +3,7 @@
  * no messages, so its CPU time comes from /proc, and its stack from a Node diagnostic report.
  */
 
-import { type CpuClock, createCpuClock } from '../../base/platform/cpu-time.ts';
+import { msOf, threadCpuMs } from '../../base/platform/cpu-time.ts';
 import { callSite } from '../../simulator/sandbox/stack-trace.ts';
 import { handlerLimitMs, realNowMs } from '../../simulator/sandbox/time-limit.ts';
 import { exceedsMemory } from '../machine/memory-limit.ts';
@@ -43,11 +43,20 @@ interface Report {
   }[];
 }
 
+/** Saved before the guard replaces it. */
+const { cpuUsage } = process;
+
+/** Only Linux measures another thread. Elsewhere, the thread is charged a tenth of the time of the whole process. */
+function clockOf(linuxThreadId: number): () => number | undefined {
+  if (threadCpuMs(linuxThreadId) === undefined) return () => msOf(cpuUsage()) / 10;
+  return () => threadCpuMs(linuxThreadId);
+}
+
 export class Watchdog {
   readonly #threadId: number;
   readonly #memoryMb: number;
   readonly #limitMs = handlerLimitMs();
-  readonly #cpuClock: CpuClock;
+  readonly #readClock: () => number | undefined;
   readonly #startMs: number;
   readonly #startBytes = process.memoryUsage.rss();
   #usedMs = 0;
@@ -56,11 +65,10 @@ export class Watchdog {
   #nextReportBytes = firstReportBytes;
   #stack = '';
 
-  /** Without a valid `linuxThreadId`, the clock counts the whole process; `overcountFactor` scales that down. */
   constructor(threadId: number, linuxThreadId: number, memoryMb: number) {
     this.#memoryMb = memoryMb;
     this.#threadId = threadId;
-    this.#cpuClock = createCpuClock({}, `/proc/${process.pid}/task/${linuxThreadId}/schedstat`);
+    this.#readClock = clockOf(linuxThreadId);
     this.#startMs = this.#readMs();
   }
 
@@ -70,7 +78,7 @@ export class Watchdog {
    * @throws NoAnswer once the thread has worked or waited for too long, or is gone.
    */
   check(passedMs: number): void {
-    const usedMs = (this.#readMs() - this.#startMs) / this.#cpuClock.overcountFactor;
+    const usedMs = this.#readMs() - this.#startMs;
     this.#idleMs = usedMs - this.#usedMs < 1 ? this.#idleMs + passedMs : 0;
     this.#usedMs = usedMs;
     const grownBytes = process.memoryUsage.rss() - this.#startBytes;
@@ -91,11 +99,7 @@ export class Watchdog {
 
   /** Reading fails once the thread is gone: Node ends a thread whose heap is full. */
   #readMs(): number {
-    try {
-      return this.#cpuClock.read();
-    } catch {
-      return this.#end(exceedsMemory(this.#memoryMb));
-    }
+    return this.#readClock() ?? this.#end(exceedsMemory(this.#memoryMb));
   }
 }
 

@@ -4,6 +4,7 @@
  */
 
 import { z } from 'zod';
+import { parseJson } from '../../base/json-text.ts';
 import { itemAt } from '../../base/lists.ts';
 import { guaranteeValues } from '../../contract/index.ts';
 import { historySchema } from '../../scenario/values/history.ts';
@@ -235,7 +236,7 @@ export function looksLikeEpochSeconds({ time }: HistoryLine): boolean {
 export const timeForms =
   'a time is a number of milliseconds, such as 1767261600000, or ISO 8601, such as "2026-01-01T10:00:00.000Z"';
 
-/** Database drivers and `quoteLargeIntegers` give 64-bit integers as text. */
+/** Database drivers and `parseKeepingIntegers` give 64-bit integers as text. */
 export function positionOf({ position }: LineOf<'delivered'>): number | bigint | undefined {
   if (typeof position === 'number') return position;
   if (typeof position !== 'string' || !/^-?\d+$/.test(position)) return undefined;
@@ -264,12 +265,11 @@ export function parseEvent(fields: LineFields): HistoryLine | LineMistake {
 /** A quick test for JSON numbers with 16 or more digits, which may exceed 2^53 and lose precision. */
 const largeValue = /[:,[]\s*-?\d{16}/;
 const largeInteger = /^-?[1-9]\d{15,}$/;
-const stringOrNumber = /"[^"\\]*(?:\\.[^"\\]*)*"?|-?\d[\d.eE+-]*/g;
 
-/** `JSON.parse` rounds integers beyond 2^53, and Node 20 does not give their source text to a reviver. */
-export function quoteLargeIntegers(json: string): string {
-  if (!largeValue.test(json)) return json;
-  return json.replace(stringOrNumber, (token) => (largeInteger.test(token) ? `"${token}"` : token));
+/** `JSON.parse` rounds integers beyond 2^53, so this parser returns those as text. @throws SyntaxError or JsonDepthError */
+export function parseKeepingIntegers(json: string): unknown {
+  if (!largeValue.test(json)) return parseJson(json);
+  return parseJson(json, (_key, value, { source = '' }) => (largeInteger.test(source) ? source : value));
 }
 
 function describeMistake(fields: LineFields, issue: z.core.$ZodIssue): string {

@@ -6,7 +6,7 @@
 import editDistance from 'damerau-levenshtein';
 import { visit } from 'jsonc-parser';
 import { withoutColors } from '../../base/escape.ts';
-import { JsonDepthError, parseJson, walkBrackets } from '../../base/json-text.ts';
+import { JsonDepthError, walkBrackets } from '../../base/json-text.ts';
 import { isMapping } from '../../scenario/values/fields.ts';
 import { didYouMean, quoteValue } from '../../scenario/values/wording.ts';
 import {
@@ -16,7 +16,7 @@ import {
   type LineFields,
   type LineMistake,
   parseEvent,
-  quoteLargeIntegers,
+  parseKeepingIntegers,
 } from './line.ts';
 
 export type LoggedLine =
@@ -60,7 +60,7 @@ function mistakeOf(message: string, remedy: string): LoggedLine {
 function objectIn(text: string): LineFields | undefined {
   if (!text.startsWith('{')) return undefined;
   try {
-    return parseJson(quoteLargeIntegers(text)) as LineFields;
+    return parseKeepingIntegers(text) as LineFields;
   } catch (error) {
     if (error instanceof JsonDepthError) throw error;
     return undefined;

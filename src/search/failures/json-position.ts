@@ -19,8 +19,8 @@ export function locationOfValue(text: string, file: string, path: JsonPath): Sou
 }
 
 /**
- * The first syntax error of invalid JSON. The messages of `JSON.parse` differ between the versions of Node, and some have
- * no position. A text is truncated if it is valid up to its last token, and a bracket is still open.
+ * The first syntax error of invalid JSON. Some messages of `JSON.parse` have no position. A text is truncated if it is
+ * valid up to its last token, and a bracket is still open.
  */
 export function syntaxErrorIn(text: string): { readonly offset: number; readonly isTruncated: boolean } {
   const { offset, length } = firstInvalidTokenIn(text);

@@ -78,7 +78,6 @@ export class DiskCompletions extends SlotMap<Omit<DiskCompletion, 'requestHash'>
     // How many times the completion moves behind the other events of its microsecond.
     const deferrals = operationId === undefined ? 0 : this.#queue.decideDeferrals(diskDecision(operationId, 'order'));
     this.#log.digest.addDetail(DigestTag.disk, node, 0, completion.requestHash);
-    // In Node 20 each `{ ...completion, cause }` gets a hidden class of its own, which took 3% of a run.
     const { incarnation, complete } = completion;
     const slot = this.add({ incarnation, complete, cause: this.#log.event });
     this.#queue.enqueue(this.#queue.nowUs + delayUs, encodeEvent(QueuedEvent.disk, node), slot, deferrals);

@@ -71,7 +71,7 @@ export function callOrigin(error: unknown): ErrorOrigin | undefined {
   return frame && errorOriginOf(frame);
 }
 
-/** Leaves out the class of a method, because versions of Node print that differently. */
+/** Leaves out the class of a method, because versions of V8 print that differently. */
 export function errorOriginOf({ file, functionName = '' }: Pick<Frame, 'file' | 'functionName'>): ErrorOrigin {
   const name = /(?:^|[. ])([\w$#]+)$/.exec(functionName.replace(/ \[as .*\]$/, ''))?.[1];
   return { ...(name !== undefined && { function: name }), file: withForwardSlashes(file).replace(/.*\//s, '') };

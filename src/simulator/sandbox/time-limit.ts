@@ -95,7 +95,7 @@ export function runWithTimeLimit(
 ): 'done' | 'timed-out' {
   lastLimitMs = ms;
   const endMs = realNowMs() + batchMs;
-  const allowedMs = (ms + batchMs) * cpuClock.overcountFactor;
+  const allowedMs = ms + batchMs;
   const cpuStartMs = cpuClock.read();
   let events = 0;
   // A timeout would not stand still at a breakpoint.

@@ -1,6 +1,5 @@
 /** Each generator of the plan exposes its seeded bug, and the correct system passes in the same tests. */
 import { describe, expect, it } from 'vitest';
-import { getOrCreate } from '../../../src/base/maps.ts';
 import type { FindingKind } from '../../../src/contract/index.ts';
 import { changes } from '../../../src/search/plan/generators/changes.ts';
 import { causes, kindAt } from '../../../src/search/plan/generators/combine.ts';
@@ -114,14 +113,14 @@ const systems = new Map<Shape, ReferenceSystem>();
 const exposures = new Map<string, readonly string[]>();
 
 function systemOf(shape: Shape): ReferenceSystem {
-  return getOrCreate(systems, shape, () => new ReferenceSystem(shape));
+  return systems.getOrInsertComputed(shape, () => new ReferenceSystem(shape));
 }
 
 /** The first test that exposes the mistake of this generator. Empty if none does. */
 function exposureOf(generator: string): readonly string[] {
   const { in: prefix, finds, shape = 'plain', needsFinalCrash = false } = seededBugs[generator]!;
   const system = systemOf(shape);
-  return getOrCreate(exposures, generator, () => {
+  return exposures.getOrInsertComputed(generator, () => {
     for (let seed = 1; seed <= maxSeeds; seed++)
       for (const test of system.testsOf(prefix)) {
         const { verdict, findings } = system.run([test], { mistake: generator, seed, hasFinalCrash: needsFinalCrash });

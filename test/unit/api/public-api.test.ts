@@ -3,7 +3,6 @@ import { readFileSync } from 'node:fs';
 import { posix } from 'node:path';
 import { type Node, type Program, parseSync, Visitor } from 'oxc-parser';
 import { expect, it } from 'vitest';
-import { getOrCreate } from '../../../src/base/maps.ts';
 
 interface Declaration {
   readonly path: string;
@@ -22,7 +21,7 @@ interface Module {
 const modules = new Map<string, Module>();
 
 function moduleAt(path: string): Module {
-  return getOrCreate(modules, path, () => {
+  return modules.getOrInsertComputed(path, () => {
     const text = readFileSync(path, 'utf8');
     const { program, comments, module } = parseSync(path, text);
     const declarations = new Map<string, Declaration>();

@@ -15,7 +15,7 @@ import {
 } from 'node:fs';
 import { hostname } from 'node:os';
 import { join } from 'node:path';
-import { gzipSync } from 'node:zlib';
+import { gzipSync, zstdCompressSync } from 'node:zlib';
 import { beforeEach, describe, expect, it, vi } from 'vitest';
 import { trimCache } from '../../../src/programs/images/cache.ts';
 import { type Image, ImageError } from '../../../src/programs/images/image.ts';
@@ -80,6 +80,13 @@ describe('layers', () => {
     expect(read(image, '/link')).toHaveLength(200_001);
   });
 
+  it('may be compressed with zstd, in several frames and with skippable ones, as zstd:chunked is', () => {
+    const skippable = Buffer.from('502a4d180200000001ff', 'hex');
+    const inFrames = (each: Buffer) =>
+      Buffer.concat([zstdCompressSync(each.subarray(0, 700)), zstdCompressSync(each.subarray(700)), skippable]);
+    expect(read(imageOf(craftedImage([tar], {}, inFrames), '.'), '/a')).toHaveLength(2_000);
+  });
+
   it('keep hard links, also if a later layer replaces one name', () => {
     const image = unpacked([file('a', 'old'), hardLink('b', 'a')], [hardLink('c', '/b'), file('a', 'new')]);
     expect(['/a', '/b', '/c'].map((path) => read(image, path))).toEqual(['new', 'old', 'old']);
@@ -130,9 +137,9 @@ describe('a hostile layer', () => {
     ],
   ])('is refused for %s', (_, layers, message) => expectRefusal(withLayers(...layers), message));
 
-  it('is refused as a bomb', () => {
-    const zeros = gzipSync(Buffer.alloc(2 ** 24));
-    const bomb = () => Buffer.concat([gzipSync(tar), ...Array<Buffer>(64).fill(zeros)]);
+  it.each([gzipSync, zstdCompressSync])('is refused as a bomb of %o', (compress) => {
+    const zeros = compress(Buffer.alloc(2 ** 24));
+    const bomb = () => Buffer.concat([compress(tar), ...Array<Buffer>(64).fill(zeros)]);
     expect(() => imageOf(craftedImage([tar], {}, bomb), '.')).toThrow(/expands/);
   });
 });
@@ -140,6 +147,11 @@ describe('a hostile layer', () => {
 describe('bad input', () => {
   it.each<[string, () => string, RegExp]>([
     ['truncated gzip', () => craftedImage([tar], {}, (each) => gzipSync(each).subarray(0, -12)), /cannot be read/],
+    [
+      'truncated zstd',
+      () => craftedImage([tar], {}, (each) => zstdCompressSync(each).subarray(0, -4)),
+      /cannot be read/,
+    ],
     ['damaged gzip', () => craftedImage([tar], {}, (each) => gzipSync(each).fill(7, 20, 40)), /cannot be read/],
     ['gzip in gzip', () => craftedImage([gzipSync(tar)]), /tar file/],
     ['a truncated file', () => craftedImage([tar.subarray(0, 1_024)]), /truncated/],

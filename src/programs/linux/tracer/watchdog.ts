@@ -4,7 +4,7 @@
  * SIGSTOP, which no program can block, and the tracer discards it.
  */
 import { readFileSync } from 'node:fs';
-import { createCpuClock } from '../../../base/platform/cpu-time.ts';
+import { cpuClock } from '../../../base/platform/cpu-time.ts';
 import { handlerLimitMs } from '../../../simulator/sandbox/time-limit.ts';
 import { exceedsMemory } from '../../machine/memory-limit.ts';
 import { ProgramViolation } from '../kernel/errno.ts';
@@ -22,7 +22,6 @@ const defaultMemoryMb = 2048;
 
 const CLOCK_PROCESS_CPUTIME_ID = 2;
 const sigevent = struct({ value: i64, signal: i32, rest: chars(52) });
-const tracerClock = createCpuClock();
 
 /** Makes the thread itself call timer_create(2). fork(2) and execve(2) both remove the timer. */
 export function startWatchdogTimer(thread: Tracee): void {
@@ -72,8 +71,7 @@ export class TracerWatchdog {
    * short-lived processes exit before their first tick.
    */
   onManyCalls(): void {
-    // Without a per-thread CPU clock, the reading includes other threads.
-    const nowMs = tracerClock.read() / tracerClock.overcountFactor;
+    const nowMs = cpuClock.read();
     this.#charge((nowMs - (this.#checkedMs ?? nowMs)) / emulationFactor);
     this.#checkedMs = nowMs;
   }

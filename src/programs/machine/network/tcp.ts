@@ -316,7 +316,6 @@ export class TcpConnection {
     this.#environment.send(this.#packet(kind));
   }
 
-  /** Do not spread the result: V8 gives each such copy a hidden class of its own, which slows all its readers. */
   #packet<Kind extends TcpSegment['kind']>(kind: Kind, sequence = this.#sender.next) {
     this.#isAckPending = false;
     return {

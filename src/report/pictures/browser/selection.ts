@@ -45,7 +45,7 @@ export function matchesOf(diagram: DiagramData, query: string): readonly number[
 }
 
 export function queryPatternOf(query: string): RegExp {
-  return new RegExp(query.replace(/[^\w\s]/g, '\\$&'), 'i');
+  return new RegExp(RegExp.escape(query), 'i');
 }
 
 export function next(indices: readonly number[], selected: number): number | undefined {

@@ -3,7 +3,7 @@ import { withForwardSlashes } from '../../../../src/base/files/folders.ts';
 import { expandPattern } from '../../../../src/base/files/patterns.ts';
 import { temporaryFolder } from '../../../support/temporary-folder.ts';
 
-const files = ['b.json', 'a.json', '.hidden.json', 'a-json', 'one/c (1).json', 'one/two/d.json'];
+const files = ['b.json', 'a.json', '.hidden.json', 'a-json', 'one/c (1).json', 'one/two/d.json', '{a,b}[1].yaml'];
 
 it.for([
   ['*.json', ['a.json', 'b.json']],
@@ -14,6 +14,9 @@ it.for([
   ['**/?.json', ['a.json', 'b.json', 'one/two/d.json']],
   ['one/../?.json', ['a.json', 'b.json']],
   ['one/* (1).json', ['one/c (1).json']],
+  ['one/*(1).json', ['one/c (1).json']],
+  ['{a,b}*', ['{a,b}[1].yaml']],
+  ['*[1].yaml', ['{a,b}[1].yaml']],
   ['missing/*.json', ['missing/*.json']],
 ] as const)('expands %s', ([pattern, paths]) => {
   const folder = withForwardSlashes(temporaryFolder(Object.fromEntries(files.map((file) => [file, '']))));
