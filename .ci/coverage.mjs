@@ -1,9 +1,10 @@
-// Runs tests on the build, prints the line coverage of each folder of src, and writes coverage/lcov.info.
-// Arguments go to vitest: `npm run coverage -- --project '*'` includes the nightly set.
+// Runs tests, prints the line coverage of each folder of src, and writes coverage/lcov.info.
+// Arguments go to vitest: `npm run coverage -- --project nightly` measures the nightly set.
 // V8 measures every process and worker thread; vitest's own coverage would miss the command and its workers.
-// The figures are lower bounds, because *.isolated.test.ts run the source and do not count.
+// The figures are lower bounds, because *.isolated.test.ts run code that Vite has transformed, and are left out.
 import { spawnSync } from 'node:child_process';
-import { mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { globSync, mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { stripTypeScriptTypes } from 'node:module';
 import { join, relative, resolve } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { mergeScriptCovs } from '@bcoe/v8-coverage';
@@ -11,27 +12,25 @@ import { convert } from 'ast-v8-to-istanbul';
 import { parseSync } from 'oxc-parser';
 
 /** V8 cannot measure this code: it runs in a browser, or in a simulated process without the real environment. */
-const unmeasured = ['report/play/worker/', 'programs/node/thread/'];
+const unmeasured = ['browser/dom/', 'pictures/browser/', 'play/browser/', 'play/worker/', 'programs/node/thread/'];
 const rawFolder = resolve('coverage/raw');
 
 rmSync('coverage', { recursive: true, force: true });
 mkdirSync(rawFolder, { recursive: true });
 const status = runTests(
-  process.argv.length > 2
-    ? process.argv.slice(2)
-    : ['--project', 'quick', '--project', 'commit', '--project', 'isolated'],
+  process.argv.length > 2 ? process.argv.slice(2) : ['--project', 'quick', '--project', 'commit'],
 );
 const scripts = readScripts();
 rmSync(rawFolder, { recursive: true });
 
-/** Most source files are built twice: as a single module, and into the bundle. */
+/** Tests run the sources, and the command and its workers run the build. */
+const builtFiles = globSync('dist/**/*.js.map').map((map) => map.slice(0, -'.map'.length));
 const linesByPath = new Map();
-for (const name of readdirSync('dist', { recursive: true }).sort()) {
-  if (!name.endsWith('.js.map') || unmeasured.some((folder) => name.includes(folder))) continue;
-  for (const { path, lines } of await linesOf(join('dist', name.slice(0, -'.map'.length)))) {
-    const sums = linesByPath.get(path) ?? new Map();
+for (const file of [...globSync('src/**/*.ts'), ...builtFiles].sort()) {
+  for (const { path, lines } of await linesOf(file)) {
+    if (!path.startsWith('src/') || unmeasured.some((folder) => path.includes(folder))) continue;
+    const sums = linesByPath.getOrInsert(path, new Map());
     for (const [line, count] of lines) sums.set(line, (sums.get(line) ?? 0) + count);
-    if (path.startsWith('src/')) linesByPath.set(path, sums);
   }
 }
 const files = [...linesByPath].map(([path, lines]) => ({ path, lines }));
@@ -48,22 +47,22 @@ console.log(`Not measured: ${unmeasured.join(', ')}`);
 process.exitCode = status ?? 1;
 
 function runTests(words) {
-  const vitest = ['node_modules/vitest/vitest.mjs', 'run', '--mode', 'build', '--maxWorkers', '100%'];
+  const vitest = ['node_modules/vitest/vitest.mjs', 'run', '-c', 'test/vitest.config.ts'];
   return spawnSync(process.execPath, [...vitest, ...words], {
     stdio: 'inherit',
     env: { ...process.env, NODE_V8_COVERAGE: rawFolder },
   }).status;
 }
 
-/** The merged coverage of each script in dist, by URL. */
+/** The merged coverage of each script in src and dist, by URL. */
 function readScripts() {
-  const dist = `${pathToFileURL('dist')}/`;
+  const folders = ['src', 'dist'].map((folder) => `${pathToFileURL(folder)}/`);
   const merged = new Map();
   for (const name of readdirSync(rawFolder)) {
     const text = readFileSync(join(rawFolder, name), 'utf8');
     // A killed process may leave half a file.
     for (const script of parseOrEmpty(text).result ?? []) {
-      if (!script.url.startsWith(dist)) continue;
+      if (!folders.some((folder) => script.url.startsWith(folder))) continue;
       const before = merged.get(script.url);
       merged.set(script.url, before === undefined ? script : mergeScriptCovs([before, script]));
     }
@@ -79,12 +78,15 @@ function parseOrEmpty(text) {
   }
 }
 
-/** The source files of a built file, each with the execution counts of its lines. */
+/** The source files of a script, each with the execution counts of its lines. */
 async function linesOf(file) {
-  const code = readFileSync(file, 'utf8');
+  const isSource = file.endsWith('.ts');
+  const text = readFileSync(file, 'utf8');
+  // Node replaces types with spaces, so the positions stay.
+  const code = isSource ? stripTypeScriptTypes(text) : text;
   const url = pathToFileURL(file).href;
   const coverage = scripts.get(url) ?? { url, functions: [] };
-  const sourceMap = JSON.parse(readFileSync(`${file}.map`, 'utf8'));
+  const sourceMap = isSource ? undefined : JSON.parse(readFileSync(`${file}.map`, 'utf8'));
   const converted = await convert({ code, coverage, sourceMap, ast: parseSync(file, code).program });
   return Object.values(converted).map(({ path, statementMap, s: counts }) => {
     const lines = new Map();

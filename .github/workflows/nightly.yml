@@ -11,7 +11,7 @@ permissions:
 jobs:
   linux:
     runs-on: ubuntu-24.04
-    # The tests use Debian's packages: Ubuntu has Chromium only as a snap. .ci/run fetches the older versions of Node.
+    # The tests use Debian's packages: Ubuntu has Chromium only as a snap.
     container: { image: "node:26-bookworm", options: --privileged --init }
     timeout-minutes: 360
     steps:

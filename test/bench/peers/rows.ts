@@ -45,7 +45,7 @@ function buildPeers(): void {
 function rowOf(workload: Workload): Row {
   const turmoil = speedOf(`${folder}/target/release/on-turmoil`, [], workload);
   // In the middle, so that tutti is close in time to both peers if the machine's speed drifts.
-  const tutti = speedOf(process.execPath, ['.ci/run-on-build.mjs', `${folder}/on-tutti.ts`], workload);
+  const tutti = speedOf(process.execPath, [`${folder}/on-tutti.ts`], workload);
   const madsim = speedOf(`${folder}/target/release/on-madsim`, [], workload);
   const { name, protocol, peers, messages, goal } = workload;
   const own = `tutti ${speedText(tutti?.warm)} (${speedText(tutti?.cold)} during the warm-up)`;

@@ -25,7 +25,7 @@ const buildah = (...args: string[]) => execFileSync('buildah', args, { encoding:
 
 /** Arguments of Node for a process that prints the digest of an image. */
 function unpacking(reference: string, before = ''): string[] {
-  const store = new URL('../../../dist/modules/programs/images/store.js', import.meta.url);
+  const store = new URL('../../../src/programs/images/store.ts', import.meta.url);
   const script = `import { imageOf } from '${store}'; ${before}; console.log(imageOf('${reference}', '.').digest)`;
   return ['--input-type=module', '-e', script];
 }

@@ -27,7 +27,7 @@ export default defineProtocol({
 /** A few runs are enough to need the memory. */
 const shrinker = `import { writeFileSync } from 'node:fs';
 import { loadFailure, shrink } from 'tutti';
-import { failureText } from './node_modules/tutti/dist/modules/search/failures/file-text.js';
+import { failureText } from '${import.meta.resolve('../../../src/search/failures/file-text.ts')}';
 
 writeFileSync('shrunk.json', failureText(shrink(loadFailure(process.argv[2]), { runs: 8 }), 'shrunk.json'));`;
 

@@ -1,8 +1,8 @@
-// Describes all JavaScript and types in `dist`, for `.ci/build.mjs`. All of it ships, except `dist/modules`.
-import { existsSync, readdirSync, readFileSync } from 'node:fs';
-import { dirname, join, relative, resolve } from 'node:path';
+// Describes all JavaScript and types in `dist`, for `build.mjs`. Node strips no types under `node_modules`, so the
+// package needs a build. Paths are from the root of the repository.
+import { readdirSync, readFileSync } from 'node:fs';
+import { dirname, join, relative, resolve, sep } from 'node:path';
 import { dts } from 'rolldown-plugin-dts';
-import { builtFileOf, nameOf, posix, shipsAsModule } from './.ci/built-files.mjs';
 
 const manifest = JSON.parse(readFileSync('package.json', 'utf8'));
 const peers = Object.keys(manifest.peerDependencies);
@@ -12,17 +12,30 @@ const exported = Object.values(manifest.exports).flatMap((file) => /^\.\/dist\/(
 /** Processes and threads start at these files. The example `scenarios/protocols/cluster` imports `cli/commands`. */
 const started = ['cli/main', 'cli/commands', 'cli/inspect-thread', 'search/workers/worker', 'search/gate/base-process'];
 
-/** Leaves the sources for which `isBuilt` holds out of a build, and imports their built files. */
-const importsBuilt = (isBuilt) => ({
-  name: 'imports-built',
+const posix = (path) => path.replaceAll(sep, '/');
+
+/** `cli/main` for `src/cli/main.ts`. Empty for a file that is no source. */
+const nameOf = (file) => /^src\/(.+)\.ts$/.exec(posix(relative('.', file)))?.[1] ?? '';
+
+/**
+ * The sandbox knows protocols by their path, and reports their lines. Packages that a user's protocol imports must get
+ * the same contract. The clients run in a user's program or page. The files of `base` are their imports.
+ */
+const singleModules =
+  /^(?:protocols\/|contract\/|clients\/(?:browser\/(?!dom\/)|user\/index$)|cluster\/(?:client\/|host$)|base\/[^/]+$)/;
+
+const shipsAsModule = (file) => singleModules.test(nameOf(file));
+
+/** Leaves the single modules out of a build, and imports their built files. */
+const importsModules = {
+  name: 'imports-modules',
   resolveId(name, importer) {
     if (!name.startsWith('.') || importer === undefined) return null;
     const source = resolve(dirname(importer), name);
-    if (!existsSync(source) || !isBuilt(source)) return null;
     // Rolldown makes the import relative to each output file, as if the output went to `src`, where the inputs are.
-    return { id: resolve('src', relative('dist', builtFileOf(source))), external: true };
+    return shipsAsModule(source) ? { id: resolve('src', `${nameOf(source)}.js`), external: true } : null;
   },
-});
+};
 
 /** The licenses of the bundled packages require their text in each copy. */
 function licensesOf(moduleIds) {
@@ -99,27 +112,27 @@ const userSource = resolve('src/clients/user/index.ts');
 const userBundle = (maps) => ({
   input: userSource,
   platform: 'neutral',
-  output: { file: builtFileOf(userSource), ...maps },
+  output: { file: 'dist/clients/user/index.js', ...maps },
 });
 
-const browserOnly = /^(?:report\/\w+\/browser|clients\/browser\/dom)\//;
-
-/** One module for each source. Its imports are external, so only rolldown's own helpers are bundled. */
 const modules = (sources, maps) => ({
-  input: sources.filter((file) => nameOf(file) && resolve(file) !== userSource && !browserOnly.test(nameOf(file))),
-  platform: 'node',
-  external: Object.keys({ ...manifest.dependencies, ...manifest.devDependencies }).map((name) =>
-    RegExp(`^${name}(?:/|$)`),
+  input: Object.fromEntries(
+    sources.filter((file) => shipsAsModule(file) && resolve(file) !== userSource).map((file) => [nameOf(file), file]),
   ),
+  platform: 'node',
+  external: [...Object.keys(manifest.dependencies), ...peers],
   experimental: { attachDebugInfo: 'none' },
-  plugins: [importsBuilt(() => true)],
-  output: {
-    dir: 'dist',
-    entryFileNames: ({ facadeModuleId }) => posix(relative('dist', builtFileOf(facadeModuleId))),
-    chunkFileNames: 'modules/[name].js',
-    ...maps,
-  },
+  plugins: [importsModules],
+  output: { dir: 'dist', ...maps },
 });
+
+/** Names a chunk after the layers that have a tenth of its files, so that a profile shows where the time goes. */
+function chunkFileOf({ moduleIds }) {
+  const layers = moduleIds.map((id) => nameOf(id).split('/')[0]).filter(Boolean);
+  const groups = [...Map.groupBy(layers, String).values()].filter(({ length }) => length * 10 >= layers.length);
+  const names = groups.sort((one, other) => other.length - one.length).map(([layer]) => layer);
+  return `bundle/${names.join('-') || 'packages'}.js`;
+}
 
 /** The command and the library, bundled so that the package is small and starts fast. */
 const mainBundle = (maps) => ({
@@ -131,8 +144,8 @@ const mainBundle = (maps) => ({
   external: ['seedrandom', 'commander', 'chalk', 'ws', 'prom-client', ...peers],
   // The `main` of jsonc-parser hides its imports from a bundler.
   resolve: { mainFields: ['module', 'main'] },
-  plugins: [importsBuilt(shipsAsModule), licenses],
-  output: { dir: 'dist', chunkFileNames: 'bundle/[name].js', comments: false, ...maps },
+  plugins: [importsModules, licenses],
+  output: { dir: 'dist', chunkFileNames: chunkFileOf, comments: false, ...maps },
 });
 
 export function scripts(sources, hasSourceMaps) {
@@ -140,16 +153,14 @@ export function scripts(sources, hasSourceMaps) {
   return [modules(sources, maps), mainBundle(maps), userBundle(maps), threadBundle, ...browserBundles];
 }
 
-/** `tsc` writes a declaration file for each source into this temporary folder. */
-export const declarationFolder = 'dist/declarations';
-
 export const types = {
-  input: Object.fromEntries(exported.map((name) => [name, `${declarationFolder}/${name}.d.ts`])),
+  input: Object.fromEntries(exported.map((name) => [name, `src/${name}.ts`])),
   platform: 'node',
-  external: peers,
+  // The declarations use no bundled package, which a test of the installed package checks.
+  external: [...peers, ...Object.keys(manifest.devDependencies)],
   // Types that several entries use stay in the entry that exports them, and need no further file.
   preserveEntrySignatures: 'allow-extension',
   checks: { bundlerTimings: false },
-  plugins: [dts({ dtsInput: true, tsconfig: false })],
+  plugins: [dts({ dtsOnly: true, tsconfig: '.ci/tsconfig.build.json', logger: { ...console, info() {} } })],
   output: { dir: 'dist', chunkFileNames: 'types/[name].js' },
 };

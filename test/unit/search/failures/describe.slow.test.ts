@@ -42,7 +42,7 @@ function describedWith({ tag = '0', state = '0' }: Variant) {
   if ('errors' in prepared) throw new Error(prepared.errors[0]?.message);
   const options = statedOptions(prepared);
   const ran = runCase({ ...options, checkpoints: { every: 1 } });
-  const failure = failureOfRun(prepared, options.case, 'test', ran, findingToShow(ran.result)!);
+  const failure = failureOfRun(prepared, options.case, ran, findingToShow(ran.result)!);
   const found = { failure, report: failureReportOf(ran.result, failure.finding) };
   let events = 0;
   const { failures, check } = describeFailures(prepared, [found], (progress) => {
