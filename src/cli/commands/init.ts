@@ -1,6 +1,7 @@
-import { dirname, join, relative } from 'node:path';
+import { dirname, join, relative, resolve } from 'node:path';
 import { exists, readText } from '../../base/files/read.ts';
 import { createFolder, removeIfPossible, writeAtomically } from '../../base/files/write.ts';
+import { supportedNodeVersions } from '../../base/installation/version.ts';
 import { shellQuoted } from '../../base/shell.ts';
 import { ExitCode } from '../../judge/exit-codes.ts';
 import { optionFlag } from '../../report/command.ts';
@@ -10,10 +11,11 @@ import { pickOne, usageError } from '../errors.ts';
 import { servers, skeletons } from '../init/clients.ts';
 import { composeFilesFor, usesCompose } from '../init/compose-files.ts';
 import { languageIn } from '../init/dependencies.ts';
+import { olderNodeIn } from '../init/node-version.ts';
 import { projectStart } from '../init/project-start.ts';
 import { manualPage, type Start, shippedText, startDateLine, type Template } from '../init/template.ts';
 import { githubWorkflow, workflowPath } from '../init/workflow.ts';
-import { needsOf } from '../init/workflow-needs.ts';
+import { foldersUpToRepository, needsOf } from '../init/workflow-needs.ts';
 import { findScenarioFiles, scenarioIn } from '../inputs.ts';
 import { conflictError, defineCommand, type OptionValues } from '../options.ts';
 import type { Terminal } from '../terminal.ts';
@@ -188,7 +190,8 @@ export const initCommand = defineCommand({
     const templates = start?.templates ?? [];
     requireMissing([...templates.map(({ path }) => path), ...(options.ci === undefined ? [] : [workflowPath(folder)])]);
     writeTemplates(templates, terminal);
-    const next = start === undefined ? [] : [start.next];
+    const next = isProject || options.ci !== undefined ? notesOnOlderNodeIn(folder) : [];
+    if (start !== undefined) next.push(start.next);
     if (options.ci !== undefined) next.push(writeWorkflow(folder, existing ?? join(folder, 'tutti.yaml'), terminal));
     terminal.print(`\n${next.join('\n\n')}`);
     return ExitCode.ok;
@@ -207,6 +210,17 @@ function isProjectIn(folder: string, options: InitOptions): boolean {
 async function startIn(folder: string, isProject: boolean, options: InitOptions, terminal: Terminal): Promise<Start> {
   if (isProject) return projectStart(folder, composeFilesFor(folder, options.file), options, terminal);
   return options.program ? programStart(folder) : protocolStart(folder);
+}
+
+function notesOnOlderNodeIn(folder: string): string[] {
+  const pin = olderNodeIn(foldersUpToRepository(resolve(folder)));
+  if (pin === undefined) return [];
+  const lines = [
+    `${relative('.', pin.file)} asks for Node ${pin.version}, but tutti runs each \`run:\` program on its own Node (${supportedNodeVersions}).`,
+    'If your service needs the older Node, start it with `exec:` or an image.',
+    `See "An older Node" in ${manualPage('service')}.`,
+  ];
+  return [lines.join('\n')];
 }
 
 /** Reads the scenario and the files of its programs, so they must be written first. Returns the next steps. */

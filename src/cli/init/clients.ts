@@ -50,16 +50,6 @@ export interface ServerRecipe extends Pick<ClientTemplate, 'packages'> {
   readonly chaos: readonly FaultClass[];
 }
 
-/**
- * The version of a package to install. Its latest release may have dropped a Node that tutti still supports.
- * `node` is the oldest Node of that release, and `older` is the version for any Node before it.
- */
-function versionFor(node: string, latest: string, older: string): string {
-  return process.versions.node.localeCompare(node, 'en', { numeric: true }) >= 0 ? latest : older;
-}
-
-const natsVersion = versionFor('22.0.0', '3.5.0', '3.3.1');
-
 export const except = (...others: readonly FaultClass[]) => faultClasses.filter((name) => !others.includes(name));
 
 /** The part of a URL between `//` and the path. */
@@ -82,7 +72,7 @@ export const servers: Readonly<Record<string, ServerRecipe>> = {
   kafka: {
     images: ['kafka', 'kafka-native', 'cp-kafka', 'cp-server'],
     port: 9092,
-    packages: { '@platformatic/kafka': '1.35.0' },
+    packages: { '@platformatic/kafka': '2.20.0' },
     url: (service) => `kafka://${kafkaAddress(service)?.replace(/^:/, `${service.host}:`) ?? `${service.host}:9092`}`,
     takesList: true,
     todo: (service) =>
@@ -108,7 +98,7 @@ export const servers: Readonly<Record<string, ServerRecipe>> = {
   nats: {
     images: ['nats', 'nats-server'],
     port: 4222,
-    packages: { '@nats-io/jetstream': natsVersion, '@nats-io/transport-node': natsVersion },
+    packages: { '@nats-io/jetstream': '3.5.0', '@nats-io/transport-node': '3.5.0' },
     url({ host, value, reference }) {
       const user = reference('user', 'auth', 'authorization.user', 'authorization.token');
       const password = reference('pass', 'authorization.password');
@@ -152,7 +142,7 @@ export const servers: Readonly<Record<string, ServerRecipe>> = {
   mongodb: {
     images: ['mongo', 'mongodb', 'mongodb-community-server'],
     port: 27017,
-    packages: { mongodb: versionFor('22.24.0', '8.0.0', '6.22.0') },
+    packages: { mongodb: '8.0.0' },
     url({ host, value, reference }) {
       const user = reference('MONGO_INITDB_ROOT_USERNAME', 'MONGODB_INITDB_ROOT_USERNAME');
       const password = reference('MONGO_INITDB_ROOT_PASSWORD', 'MONGODB_INITDB_ROOT_PASSWORD');
@@ -172,7 +162,7 @@ export function nodeClient(name: string, packages: ClientTemplate['packages']): 
 
 /** Client templates that the user adapts to an application. The first is the default. */
 export const skeletons: Readonly<Record<string, ClientTemplate>> = {
-  sse: nodeClient('sse', { 'eventsource-parser': versionFor('22.12.0', '4.1.5', '3.1.2') }),
+  sse: nodeClient('sse', { 'eventsource-parser': '4.1.5' }),
   polling: nodeClient('polling', {}),
   websocket: nodeClient('websocket', { ws: '8.23.4' }),
   socketio: nodeClient('socketio', { 'socket.io-client': '4.8.4' }),

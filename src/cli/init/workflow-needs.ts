@@ -27,7 +27,7 @@ import { isPageProgram } from '../../search/load/builds.ts';
 import { readCompose } from '../../search/load/compose.ts';
 import { skeletons } from './clients.ts';
 import { goBuildOf } from './go.ts';
-import { type NodeVersion, nodeVersionIn } from './node-version.ts';
+import { type NodeVersion, nodeVersionIn, olderNodeRangeIn } from './node-version.ts';
 import { environmentCommands, pythonProjectAbove, pythonVersionFileOf } from './python.ts';
 import { inFolder } from './template.ts';
 
@@ -59,7 +59,7 @@ interface Place {
 export function needsOf(folder: string, scenarios: readonly string[]): WorkflowNeeds {
   const folders = foldersUpToRepository(resolve(folder));
   const parts: readonly Partial<WorkflowNeeds>[] = [
-    { build: nodeInstallationIn(folders) },
+    { build: nodeInstallationIn(folders), doubts: doubtsOfNodeRangeIn(folders) },
     ...scenarios.flatMap((file) => needsOfScenario(file, resolve(folder))),
   ];
   const union = (key: Exclude<keyof WorkflowNeeds, 'node' | 'pythonFile' | 'usesGo'>) => [
@@ -76,13 +76,12 @@ export function needsOf(folder: string, scenarios: readonly string[]): WorkflowN
   };
 }
 
-function foldersUpToRepository(folder: string): readonly string[] {
+export function foldersUpToRepository(folder: string): readonly string[] {
   const repository = repositoryOf(folder) ?? folder;
   return ancestorsOf(folder).filter((each) => contains(repository, each));
 }
 
-/** Node 25 and newer come without Corepack. */
-const corepack = ['command -v corepack || npm install --global corepack', 'corepack enable'];
+const corepack = ['npm install --global corepack', 'corepack enable'];
 
 const installations = new Map([
   ['package-lock.json', ['npm ci']],
@@ -93,6 +92,14 @@ const installations = new Map([
 function nodeInstallationIn(folders: readonly string[]): readonly string[] {
   const lock = folders.flatMap((each) => [...installations.keys()].map((name) => join(each, name))).find(exists);
   return installations.get(basename(lock ?? '')) ?? ['npm ci'];
+}
+
+/** npm enforces `devEngines`, and pnpm and Yarn 1 enforce `engines`. */
+function doubtsOfNodeRangeIn(folders: readonly string[]): readonly string[] {
+  const range = olderNodeRangeIn(folders);
+  if (range === undefined) return [];
+  const problem = `${relative('.', range.file)} allows only Node ${range.version}`;
+  return [`${problem}; if your package manager enforces that, also allow the workflow's Node`];
 }
 
 function needsOfScenario(file: string, folder: string): readonly Partial<WorkflowNeeds>[] {
@@ -157,7 +164,8 @@ function needsOfCommand(name: string, place: Place): Partial<WorkflowNeeds> {
   const { folder, cwd } = place;
   if (name.includes('$')) return gap(name, 'its name depends on a variable');
   if (!name.includes('/') || isAbsolute(name)) return needsOfSystemCommand(name, place);
-  if (/(^|\/)node_modules\/\.bin\//.test(name)) return {};
+  const installation = /^(|.*\/)node_modules\/\.bin\//.exec(name)?.[1];
+  if (installation !== undefined) return needsOfNodePackage(resolve(cwd, installation), place);
   const environment = environmentOf(name, place);
   if (environment !== undefined) return needsOfEnvironment(environment, place);
   const path = resolve(cwd, name);
@@ -171,6 +179,12 @@ function needsOfCommand(name: string, place: Place): Partial<WorkflowNeeds> {
     name,
     mayBeBinary ? 'the workflow does not build this file' : 'init does not look for the commands of this script',
   );
+}
+
+/** The project's installation leaves out a package with its own lock file, such as one that holds an older Node. */
+function needsOfNodePackage(root: string, { folder }: Place): Partial<WorkflowNeeds> {
+  const isSeparate = !contains(root, folder) && exists(join(root, 'package-lock.json'));
+  return isSeparate ? { build: [inFolder(relative(folder, root), 'npm ci')] } : {};
 }
 
 /** The virtual environment that has this command. A fresh clone lacks the folder, so its name counts too. */

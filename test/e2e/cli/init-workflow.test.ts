@@ -113,29 +113,32 @@ async function initialized(files: Readonly<Record<string, string>>) {
 describe('the version of Node', () => {
   const inFile = (path: string) => ({ 'node-version-file': path });
   const stated = (version: string) => ({ 'node-version': version });
-  const running = stated(process.versions.node.split('.')[0]!);
+  const running = stated(`^${process.versions.node}`);
   const engines = (range: string) => JSON.stringify({ engines: { node: range } });
 
   it.each<[Record<string, string>, object]>([
     [{}, running],
-    [{ 'chat/.nvmrc': 'v22.13.0\r\n', '.nvmrc': '24' }, inFile('chat/.nvmrc')],
-    [{ '.nvmrc': 'lts/Jod\n', 'chat/package.json': engines('>=18') }, inFile('.nvmrc')],
-    [{ '.node-version': '20\n' }, inFile('.node-version')],
-    [{ '.tool-versions': 'python 3.15.0\nnodejs 22.13.0\n' }, inFile('.tool-versions')],
-    [{ '.tool-versions': 'python 3.15.0\n', 'package.json': engines('22.x') }, inFile('package.json')],
-    [{ 'mise.toml': '[tools]\nnode = { version = "22" }' }, inFile('mise.toml')],
-    [{ 'package.json': '{ "volta": { "node": "22.13.0" }, "engines": { "node": "18" } }' }, inFile('package.json')],
+    [{ 'chat/.nvmrc': 'v26.15.0\r\n', '.nvmrc': '27' }, inFile('chat/.nvmrc')],
+    [{ '.nvmrc': 'node\n', 'chat/package.json': engines('>=18') }, inFile('.nvmrc')],
+    [{ '.node-version': '27\n' }, inFile('.node-version')],
+    [{ '.tool-versions': 'python 3.15.0\nnodejs 26.15.0\n' }, inFile('.tool-versions')],
+    [{ '.tool-versions': 'python 3.15.0\n', 'package.json': engines('26.15.x') }, inFile('package.json')],
+    [{ 'mise.toml': '[tools]\nnode = { version = "26.15" }' }, inFile('mise.toml')],
+    [{ 'package.json': '{ "volta": { "node": "26.15.0" }, "engines": { "node": "18" } }' }, inFile('package.json')],
     [
-      { 'package.json': '{ "devEngines": { "runtime": [{ "name": "node", "version": "^24" }] } }' },
+      { 'package.json': '{ "devEngines": { "runtime": [{ "name": "node", "version": "^26.15" }] } }' },
       inFile('package.json'),
     ],
-    [{ '.nvmrc': '#pinned\n22 # as in production\n' }, stated('22')],
-    [{ '.tool-versions': 'nodejs 22.13.0 20.19.0\n' }, stated('22.13.0')],
-    [{ 'package.json': `\ufeff${engines('>=22 <24')}` }, stated('>=22 <24')],
-    [{ '.nvmrc': '22.11.0', 'package.json': engines('>=18') }, running],
-    [{ '.nvmrc': 'lts/hydrogen' }, running],
+    [{ '.nvmrc': '#pinned\n26.15 # as in production\n' }, stated('26.15')],
+    [{ '.tool-versions': 'nodejs 26.15.0 22.13.0\n' }, stated('26.15.0')],
+    [{ 'package.json': `\ufeff${engines('>=26.15 <28')}` }, stated('>=26.15 <28')],
+    [{ '.nvmrc': '22', 'package.json': engines('>=26.15') }, running],
+    [{ '.nvmrc': '26.0.0' }, running],
+    [{ '.nvmrc': '26' }, running],
+    [{ '.nvmrc': 'lts/*' }, running],
+    [{ '.nvmrc': 'lts/krypton' }, running],
     [{ '.nvmrc': 'system' }, running],
-    [{ 'package.json': engines('^16 || ^18') }, running],
+    [{ 'package.json': engines('>=18') }, running],
   ])('for %j is %j', async (files, inputs) => {
     const steps = Object.values<{ steps: { uses?: string; with?: object }[] }>(
       parse((await initialized(files)).text).jobs,
@@ -144,9 +147,44 @@ describe('the version of Node', () => {
   });
 
   it('is printed with its file', async () => {
-    const { out } = await initialized({ 'chat/.nvmrc': '22' });
-    expect(out).toContain('with Node 22, from .nvmrc.');
+    const { out } = await initialized({ 'chat/.nvmrc': '26.15' });
+    expect(out).toContain('with Node 26.15, from .nvmrc.');
     expect(out).not.toContain('chaos');
+  });
+
+  it('may be refused by the package manager, if package.json excludes it', async () => {
+    const outputWith = async (range: string) =>
+      (await initialized({ '.nvmrc': '22', 'chat/package.json': engines(range) })).out;
+    expect(await outputWith('22.x')).toContain('package.json allows only Node 22.x');
+    expect(await outputWith('>=22')).not.toContain('allows only');
+  });
+
+  describe.each([[[]], [['--ci', 'github']]])('in the output of init %j', (options) => {
+    async function notesFor(files: Readonly<Record<string, string>>) {
+      const root = temporaryFolder({ '.git': '', 'chat/package.json': '{}', 'chat/server.js': '', ...files });
+      const { code, out } = await tuttiIn(join(root, 'chat'), ['init', ...options]);
+      expect(code).toBe(0);
+      return out.match(/^.* asks for Node .*\n.*/gm) ?? [];
+    }
+
+    it.each<[Record<string, string>, string]>([
+      [{ 'chat/.nvmrc': '22 # as in production' }, '.nvmrc asks for Node 22'],
+      [{ 'chat/.nvmrc': 'lts/Krypton' }, '.nvmrc asks for Node lts/Krypton'],
+      [{ '.node-version': '26.0.0' }, `${join('..', '.node-version')} asks for Node 26.0.0`],
+      [{ 'chat/.tool-versions': 'nodejs 24.1.0' }, '.tool-versions asks for Node 24.1.0'],
+      [{ 'chat/mise.toml': 'tools.node = "22"' }, 'mise.toml asks for Node 22'],
+      [{ 'chat/package.json': '{ "volta": { "node": "22.13.0" } }' }, 'package.json asks for Node 22.13.0'],
+      [{ 'chat/package.json': engines('^22 || ^24') }, 'package.json asks for Node ^22 || ^24'],
+    ])('is too old for %j', async (files, pin) => {
+      expect(await notesFor(files)).toEqual([
+        `${pin}, but tutti runs each \`run:\` program on its own Node (>=26.15).\n` +
+          'If your service needs the older Node, start it with `exec:` or an image.',
+      ]);
+    });
+
+    it.each(['>=18', '26', 'lts/*', 'system'])('is not too old for %s', async (version) => {
+      expect(await notesFor({ 'chat/.nvmrc': version })).toEqual([]);
+    });
   });
 });
 
@@ -191,7 +229,7 @@ describeLinux('the build of a Go binary', ['go'], () => {
   function needsAfter(command: string): WorkflowNeeds {
     const folder = temporaryFolder({
       '.git/HEAD': '',
-      'go.mod': 'module example.com/chat\ngo 1.21\n',
+      'go.mod': 'module example.com/chat\ngo 1.27\n',
       'main.go': 'package main\nfunc main() {}',
       'tools/server/main.go': 'package main\nfunc main() {}',
       'tutti.yaml': 'programs: { app: { exec: ./app, role: client } }',
@@ -225,8 +263,15 @@ describe.skipIf(process.platform === 'win32')('the needs of a scenario', () => {
     ["sh -c 'cd /; redis-server'", { packages: ['bubblewrap', 'redis-server'], gaps: [] }],
     [
       'node a.js',
-      { build: [expect.stringContaining('--global corepack'), 'corepack enable', 'pnpm install'], gaps: [] },
+      { build: ['npm install --global corepack', 'corepack enable', 'pnpm install'], gaps: [] },
       { 'pnpm-lock.yaml': '' },
+    ],
+    ['node_modules/.bin/next start', { build: ['npm ci'], gaps: [] }, { 'package-lock.json': '' }],
+    ['api/node_modules/.bin/next start', { build: ['npm ci'], gaps: [] }, { 'package-lock.json': '' }],
+    [
+      'tutti/node/node_modules/.bin/node a.js',
+      { build: ['npm ci', '(cd tutti/node && npm ci)'], gaps: [] },
+      { 'tutti/node/package-lock.json': '' },
     ],
     [
       'api/.venv/bin/uvicorn',
