@@ -1,16 +1,18 @@
 // Package tutti runs a client under tutti, like defineClient of tutti/user. Copy this file into a folder "tutti" of
-// your module. It needs Go 1.18.
+// your module. It needs Go 1.27.
 package tutti
 
 import (
+	"cmp"
 	"context"
-	"crypto/rand"
 	"encoding/json"
 	"errors"
 	"fmt"
 	"io"
 	"math"
+	"math/rand/v2"
 	"os"
+	"slices"
 	"strconv"
 	"strings"
 	"sync"
@@ -70,7 +72,7 @@ func RateLimitedBy(header interface{ Get(name string) string }) RateLimited {
 		}
 		seconds = timeOf(value).Sub(now).Seconds()
 	}
-	seconds = math.Min(math.Max(seconds, 0), maxRetryAfter.Seconds())
+	seconds = min(max(seconds, 0), maxRetryAfter.Seconds())
 	return RateLimited{time.Duration(seconds * float64(time.Second))}
 }
 
@@ -86,12 +88,11 @@ func timeOf(date string) time.Time {
 }
 
 // asRateLimited also accepts a pointer, because that is an error too.
-func asRateLimited(err error) (limit RateLimited, isLimited bool) {
-	if pointer := new(RateLimited); errors.As(err, &pointer) {
+func asRateLimited(err error) (RateLimited, bool) {
+	if pointer, isLimited := errors.AsType[*RateLimited](err); isLimited {
 		return *pointer, true
 	}
-	isLimited = errors.As(err, &limit)
-	return limit, isLimited
+	return errors.AsType[RateLimited](err)
 }
 
 // Client describes a client with connections of type C. A producer needs no Receive, and a consumer no Send. Send and
@@ -239,12 +240,8 @@ type process[C any] struct {
 }
 
 func (p *process[C]) run(own assignment) {
-	if p.client.Timeout == 0 {
-		p.client.Timeout = defaultTimeout
-	}
-	if p.client.MaxReconnectDelay == 0 {
-		p.client.MaxReconnectDelay = defaultMaxDelay
-	}
+	p.client.Timeout = cmp.Or(p.client.Timeout, defaultTimeout)
+	p.client.MaxReconnectDelay = cmp.Or(p.client.MaxReconnectDelay, defaultMaxDelay)
 	if p.client.Setup != nil || own.AwaitsStart {
 		p.awaitSetup()
 	}
@@ -483,18 +480,12 @@ func (r *runner[C]) backOff(s *session) {
 
 // jitteredDelay needs the mutex.
 func (r *runner[C]) jitteredDelay() time.Duration {
-	var random [1]byte // Before Go 1.20, math/rand gives each process the same numbers.
-	_, err := rand.Read(random[:])
-	must(err)
-	return r.delay + r.delay*time.Duration(random[0])/256
+	return r.delay + rand.N(r.delay)
 }
 
 // doubleDelay needs the mutex.
 func (r *runner[C]) doubleDelay() {
-	r.delay *= 2
-	if r.delay > r.MaxReconnectDelay/2 {
-		r.delay = r.MaxReconnectDelay / 2
-	}
+	r.delay = min(2*r.delay, r.MaxReconnectDelay/2)
 }
 
 // afterRateLimit needs the mutex. It waits in the background, and then calls resume with the mutex. The repeats have no
@@ -1017,13 +1008,11 @@ func (r *runner[C]) inTime(ctx context.Context, work func() error, undo func()) 
 func (r *runner[C]) withTimeout(ctx context.Context, work func() error, undo func()) error {
 	done := make(chan error, 1)
 	go func() { done <- work() }()
-	timer := time.NewTimer(r.Timeout)
-	defer timer.Stop()
 	var reason error
 	select {
 	case err := <-done:
 		return err
-	case <-timer.C:
+	case <-time.After(r.Timeout):
 		reason = fmt.Errorf("%w within %v (Timeout)", errGivenUp, r.Timeout)
 	case <-ctx.Done():
 		reason = fmt.Errorf("%w: the client is disconnected", errGivenUp)
@@ -1053,13 +1042,9 @@ func (r *runner[C]) logFailure(step string, reason error) {
 	fmt.Println(step, "failed:", reason)
 }
 
-func without(rooms []string, room string) (others []string) {
-	for _, other := range rooms {
-		if other != room {
-			others = append(others, other)
-		}
-	}
-	return others
+// without returns a copy, because the Login of a session shares the slice.
+func without(rooms []string, room string) []string {
+	return slices.DeleteFunc(slices.Clone(rooms), func(other string) bool { return other == room })
 }
 
 func must(err error) {

@@ -78,7 +78,7 @@ describeLinux('a client', ['python3', 'go'], () => {
 
   it('in Go runs with the packed library', () => {
     cpSync(join(root, 'src/clients/user/tutti.go'), join(project, 'tutti/tutti.go'));
-    writeFileSync(join(project, 'go.mod'), 'module client\ngo 1.18\n');
+    writeFileSync(join(project, 'go.mod'), 'module client\ngo 1.27\n');
     shell('go build -o main');
     expect(runClient('./main')).toContain('passed: 20 deliveries');
   });

@@ -22,7 +22,7 @@ beforeAll(() => {
   folder = mkdtempSync(join(tmpdir(), 'tutti-'));
   cpSync('test/support/fixtures/clients', folder, { recursive: true });
   cpSync('src/clients/user/tutti.go', join(folder, 'tutti/tutti.go'));
-  writeFileSync(join(folder, 'go.mod'), 'module client\ngo 1.18\n');
+  writeFileSync(join(folder, 'go.mod'), 'module client\ngo 1.27\n');
   writeFileSync(join(folder, 'package.json'), '{}');
 });
 

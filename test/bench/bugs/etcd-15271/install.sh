@@ -1,7 +1,7 @@
 build() (
   mkdir -p "$1.src" && cd "$1.src"
   cp ../../server.go .
-  printf 'module server\ngo 1.17\nrequire go.etcd.io/etcd/server/v3 %s\n' "$2" > go.mod
+  printf 'module server\ngo 1.27\nrequire go.etcd.io/etcd/server/v3 %s\n' "$2" > go.mod
   go build -mod=mod -o "../$1" .
 )
 build buggy v3.5.7

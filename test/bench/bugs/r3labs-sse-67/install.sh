@@ -2,7 +2,7 @@
 build() (
   mkdir -p "$1.src" && cd "$1.src"
   cp ../../server.go .
-  printf 'module server\ngo 1.19\nrequire github.com/r3labs/sse %s\n' "$2" > go.mod
+  printf 'module server\ngo 1.27\nrequire github.com/r3labs/sse %s\n' "$2" > go.mod
   go build -mod=mod -o "../$1" .
 )
 build buggy v0.0.0-20191119133840-aaec8ab50b85
