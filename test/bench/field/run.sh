@@ -18,7 +18,7 @@ install() {
       GOBIN=$prefix/bin go install github.com/centrifugal/centrifugo/v6@v6.9.1
       npm install --no-save --prefix centrifugo centrifuge@5.8.0
       ;;
-    kafka) mvn -q -f ../../fidelity/servers/kafka dependency:copy-dependencies -Dkafka=4.4.0 -DoutputDirectory="$PWD/kafka/libs" ;;
+    kafka) mvn -q -f ../../fidelity/servers/kafka dependency:copy-dependencies -DoutputDirectory="$PWD/kafka/libs" ;;
     mongodb) conda mongodb=8.3.7 ;;
     mosquitto)
       # Needs cmake, libcjson-dev and libsqlite3-dev.
@@ -29,7 +29,7 @@ install() {
         -DWITH_{TLS,TESTS,DOCS,APPS,LTO,WEBSOCKETS,HTTP_API,CTRL_SHELL,PLUGIN_EXAMPLES}=OFF
       make -C "$prefix/build" install
       ;;
-    nats) GOTOOLCHAIN=go1.27.3 GOBIN=$prefix/bin go install github.com/nats-io/nats-server/v2@v2.15.4 ;;
+    nats) GOBIN=$prefix/bin go install github.com/nats-io/nats-server/v2@v2.15.4 ;;
     ntfy)
       mkdir -p "$prefix"
       debian n/ntfy/ntfy_2.27.0-1_amd64.deb e4f77d78821034a87064e738fd5c6b551e702831be239af0425dd913554ecade
@@ -69,6 +69,6 @@ if [ ! -f "$prefix/installed" ]; then
   mkdir -p "$prefix" && touch "$prefix/installed"
 fi
 # The clients import these packages, and each `npm ci` removes them.
-(cd ../../.. && npm run -s fixtures -- @platformatic/kafka@1.35.0)
+(cd ../../.. && npm run -s fixtures)
 
 PATH=$prefix/bin:$prefix/sbin:$PATH exec node ../../../dist/cli/main.js explore "$name/tutti.yaml" --workers 1 --no-shrink "$@"
