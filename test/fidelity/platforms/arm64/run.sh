@@ -42,7 +42,7 @@ build_system() {
 cp test/fidelity/platforms/arm64/init "$cache/boot"
 (cd "$cache/boot" && find . | cpio --quiet -o -H newc) >"$work/initramfs"
 
-echo "${*:-node node_modules/vitest/vitest.mjs run --mode build --maxWorkers 1 --reporter verbose --testTimeout 3600000 $(xargs <test/fidelity/platforms/arm64/tests.txt)}" >"$work/command"
+echo "${*:-node node_modules/vitest/vitest.mjs run -c test/vitest.config.ts --maxWorkers 1 --reporter verbose --testTimeout 3600000 $(xargs <test/fidelity/platforms/arm64/tests.txt)}" >"$work/command"
 { git ls-files --cached --others --exclude-standard; echo dist; } | tar -c -f "$work/checkout" -T - -C "$work" command
 
 qemu-system-aarch64 -machine virt -cpu "${CPU:-max,pauth-impdef=on,sve128=on}" -smp 2 -m 4G -nic none -no-reboot \
