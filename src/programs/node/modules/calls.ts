@@ -62,9 +62,6 @@ export interface ModuleCalls {
   loadLookups(): ReadonlyMap<string, unknown>;
   /** `realPath` is the file on the real disk whose change drops the cache. */
   saveLookup(key: string, value: unknown, realPath: string | undefined): void;
-  /** The names that the source of an installed CommonJS module exports. All programs share these. */
-  loadExports(source: string): unknown;
-  saveExports(source: string, exports: unknown): void;
   /** Keyed by the path or URL of the module. */
   loadCode(): ReadonlyMap<string, CachedCode>;
   saveCode(code: ReadonlyMap<string, CachedCode>): void;

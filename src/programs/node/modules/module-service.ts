@@ -25,7 +25,6 @@ interface ProgramCache {
 
 const maxCachedPrograms = 32;
 const caches = new Map<string, ProgramCache>();
-const exportsBySource = new Map<string, unknown>();
 
 function cacheOf({ sourceRoot, file, env }: ProcessSpec): ProgramCache {
   if (caches.size > maxCachedPrograms) caches.delete(defined(caches.keys().next().value, 'the oldest cache'));
@@ -119,14 +118,6 @@ export class ModuleService implements ModuleCalls {
     this.#cache.lookups.set(key, value);
     if (realPath !== undefined)
       this.#cache.changeTimes.getOrInsertComputed(realPath, () => runUnguarded(() => changeTimeOf(realPath)));
-  }
-
-  loadExports(source: string): unknown {
-    return exportsBySource.get(source);
-  }
-
-  saveExports(source: string, exports: unknown): void {
-    exportsBySource.set(source, exports);
   }
 
   loadCode(): ReadonlyMap<string, CachedCode> {

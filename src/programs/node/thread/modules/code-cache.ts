@@ -85,7 +85,7 @@ export function compileCommonJs(source: string, name: string, ...options: unknow
 const needsLoader = /\bimport\s*\.\s*meta\b/;
 
 /**
- * Node computes `import.meta.filename` and `dirname` in C++, which aborts on Windows for a URL without a drive. Node 26
+ * Node computes `import.meta.filename` and `dirname` in C++, which aborts on Windows for a URL without a drive. Node
  * has no hook for that, so the module itself replaces both. Its lines keep their numbers.
  */
 function withMetaPaths(source: string, url: string): string {

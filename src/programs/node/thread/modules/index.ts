@@ -7,7 +7,7 @@ import { realPlatform, resetBuiltin, switchPlatform } from '../builtins.ts';
 import { BuiltinModule, binding, internal, type NodeInternal, processSpec, replace, whenLoaded } from '../system.ts';
 import { compileCommonJs, installCodeCache, moduleWrapBinding } from './code-cache.ts';
 import { readNodeOptions } from './node-options.ts';
-import { cjsLexer, memoize, parseExports, readPackageText } from './package-cache.ts';
+import { memoize, readPackageText } from './package-cache.ts';
 import { fsBinding, isInAddonPackage, modulesBinding, pathOf, realModulePathOf } from './packages.ts';
 import { providedModules } from './provided.ts';
 import { compile, importsLikeTypeScript, isTypeScript, resolveTypeScript, withExtension } from './typescript.ts';
@@ -39,8 +39,6 @@ function compileFunctionForCJSLoader(source: string, file: string, ...options: u
 function resetLoaders(options: Readonly<Record<string, unknown>>): void {
   const require = withOverrides(internal, {
     fs: { readFileSync: readSource, realpathSync: realModulePathOf },
-    'internal/fs/promises': { exports: { readFile: readSource } },
-    [cjsLexer]: { parse: parseExports },
     // The loader adds a property to this class, which only works once.
     'internal/bootstrap/realm': { BuiltinModule: class extends BuiltinModule {} },
     'internal/options': { getOptionValue: (name: string) => options[name] ?? getOptionValue(name) },
@@ -154,7 +152,6 @@ export function installModules(): () => void {
     '--import': options.import,
     '--conditions': options.conditions,
     '--strip-types': false,
-    '--experimental-strip-types': false,
   });
   whenLoaded('internal/modules/cjs/loader', extendRequire);
   if (realPlatform !== 'linux') whenLoaded('internal/modules/cjs/loader', showRealPlatformToAddons);

@@ -44,28 +44,8 @@ export function memoize<Value>(path: string, lookup: string, compute: () => Valu
   }
 }
 
-/** The files of installed packages that this process has read. */
-const packageSources = new Set<string>();
-
 export function readPackageText(path: string): string {
   const { value: text, filesRead } = memoize(path, 'text', () => withFilesRead(() => readFileSync(path, 'utf8')));
   for (const realPath of filesRead) simulatorOneWay.files.addFileRead(realPath);
-  if (isInstalled(path)) packageSources.add(text);
   return text;
-}
-
-export const cjsLexer = 'internal/deps/cjs-module-lexer/lexer';
-
-/**
- * The names that a CommonJS module exports to `import`. They depend on the source alone, so the source is the key.
- * Before Node 24 the lexer is JavaScript, and V8 would optimize it again in each process.
- */
-export function parseExports(source: string): unknown {
-  // A program may generate other sources in each run, and the cache would grow without bound.
-  if (!packageSources.has(source)) return internal(cjsLexer).parse(source);
-  const known = simulator.modules.loadExports(source);
-  if (known !== undefined) return known;
-  const parsed = internal(cjsLexer).parse(source);
-  simulatorOneWay.modules.saveExports(source, parsed);
-  return parsed;
 }

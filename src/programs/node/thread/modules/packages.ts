@@ -3,7 +3,6 @@
  * simulated one, with a shortcut for project files that are unchanged since the run began. They follow
  * `src/node_file.cc` and `src/node_modules.cc`.
  */
-import { defined } from '../../../../base/assert.ts';
 import { isFailure } from '../../../machine/failure.ts';
 import { findIfUnchanged } from '../files/source.ts';
 import { internal, simulator } from '../system.ts';
@@ -87,9 +86,8 @@ export function packageTypeOf(location: string): string | undefined {
 const indexFiles = ['/index.js', '/index.json', '/index.node'];
 const mainSuffixes = ['', '.js', '.json', '.node', ...indexFiles];
 
-/** The index of the first existing candidate. Node 20 passes the URL of `package.json`, later ones its folder. */
-function legacyMainResolve(location: string, main: string | undefined, base: string | undefined): number {
-  const directory = location.startsWith('file:') ? dirname(pathOf(location)) : location;
+/** The index of the first existing candidate. */
+function legacyMainResolve(directory: string, main: string | undefined, base: string | undefined): number {
   const candidates = [
     ...mainSuffixes.map((suffix) => main !== undefined && resolve(directory, `./${main}`) + suffix),
     ...indexFiles.map((name) => join(directory, name)),
@@ -101,14 +99,11 @@ function legacyMainResolve(location: string, main: string | undefined, base: str
 }
 
 export const fsBinding = {
-  // Some versions pass a receiver first.
-  internalModuleStat: (...args: string[]) => moduleStat(defined(args.at(-1), 'the path')),
-  internalModuleReadJSON: (path: string) => [readManifest(path), true],
+  internalModuleStat: moduleStat,
   legacyMainResolve,
   getFormatOfExtensionlessFile: () => 0,
 };
 
-/** Since Node 22. */
 export const modulesBinding = {
   readPackageJSON,
   getNearestParentPackageJSON: nearestPackage,
