@@ -1,4 +1,4 @@
-/** The parts of `fs.cp` that Node 22 and later have in C++. */
+/** The parts of `fs.cp` that Node has in C++. */
 import { posix } from 'node:path';
 import { isFailure } from '../../../machine/failure.ts';
 import { addName, mkdir, remove, scandir } from './directories.ts';

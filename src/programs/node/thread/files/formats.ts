@@ -3,7 +3,7 @@
 import { blockBytes } from '../../../../simulator/disk/blocks.ts';
 import type { FileKind, FileStatus } from '../../../machine/files/calls.ts';
 import { kindBits } from '../../../machine/files/source-tree.ts';
-import { binding, internal } from '../system.ts';
+import { internal } from '../system.ts';
 
 export type Encoding = BufferEncoding | 'buffer' | null | undefined;
 
@@ -41,9 +41,7 @@ export function statFields(status: FileStatus): readonly number[] {
 export function statfsFields(space: { readonly totalBytes: number; readonly freeBytes: number }): readonly number[] {
   const total = space.totalBytes / blockBytes;
   const free = space.freeBytes / blockBytes;
-  // Node 24 has added the fragment size.
-  const sizes = binding('fs').statFsValues.length > 7 ? [blockBytes, blockBytes] : [blockBytes];
-  return [ext4Magic, ...sizes, total, free, free, total, free];
+  return [ext4Magic, blockBytes, blockBytes, total, free, free, total, free];
 }
 
 export function toStatArray(fields: readonly number[], isBigint: boolean): Float64Array | BigInt64Array {

@@ -1,8 +1,8 @@
 /**
- * Node 26 reads, writes and copies whole files in a single job of the thread pool. This file replaces the job classes
+ * Node reads, writes and copies whole files in a single job of the thread pool. This file replaces the job classes
  * of the native `fs` binding.
  */
-import { binding, internal, type NodeInternal, replace } from '../system.ts';
+import { internal, type NodeInternal, replace } from '../system.ts';
 import { copyDirectory } from './copies.ts';
 import { bytesOf } from './formats.ts';
 import { readFile, writeFile } from './transfers.ts';
@@ -34,7 +34,6 @@ export const poolJobClasses = {
  * classes, and takes `readFile` and `writeFile` from that copy. Call this after the binding is replaced.
  */
 export function rebindPoolJobClasses(): void {
-  if (binding('fs').ReadFileJob === undefined) return;
   const { BuiltinModule } = internal('internal/bootstrap/realm');
   const { readFile, writeFile } = new BuiltinModule('fs').compileForInternalLoader();
   replace(internal('fs'), { readFile, writeFile });

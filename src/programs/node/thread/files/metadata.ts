@@ -1,6 +1,5 @@
 /** The functions of the `fs` binding that read and set the attributes of files. */
 
-import { defined } from '../../../../base/assert.ts';
 import { isFailure } from '../../../machine/failure.ts';
 import type { Attributes } from '../../../machine/files/calls.ts';
 import { simulator } from '../system.ts';
@@ -22,10 +21,10 @@ function stat(syscall: 'stat' | 'lstat') {
     });
 }
 
-/** 1 for a directory, 0 for another file, or an error number. Some versions of Node pass a receiver first. */
-function internalModuleStat(...args: FsPath[]): FsCoroutine<number> {
+/** 1 for a directory, 0 for another file, or an error number. */
+function internalModuleStat(path: FsPath): FsCoroutine<number> {
   return withoutDiskWait(() => {
-    const status = statusOf(defined(args.at(-1), 'the path'), true);
+    const status = statusOf(path, true);
     return isFailure(status) ? errorNumberOf(status) : Number(status.kind === 'directory');
   });
 }

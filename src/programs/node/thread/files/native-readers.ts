@@ -29,10 +29,16 @@ class StreamPipe {
   start(): void {
     const { fd, offset, length } = this.source;
     runInPool('read', read(fd, length < 0 ? Infinity : length, offsetOf(offset)), (error, bytes) => {
-      if (bytes === undefined) this.source.reportRead(error);
+      if (bytes === undefined) this.#reportFailure(error);
       else if (!this.sink[binding('symbols').owner_symbol].destroyed) this.#send(bytes);
       this.onunpipe?.();
     });
+  }
+
+  #reportFailure({ errno }: NodeInternal): void {
+    const { streamBaseState, kReadBytesOrError } = binding('stream_wrap');
+    streamBaseState[kReadBytesOrError] = errno;
+    this.source.onread?.();
   }
 
   #send(bytes: Uint8Array): void {
