@@ -9,7 +9,6 @@ interface SpawnOptions {
   readonly file: string;
   /** Begins with the name of the command. */
   readonly args?: readonly string[] | undefined;
-  readonly stdio: readonly NodeInternal[];
 }
 
 const maxWordsOfCommand = 3;
@@ -23,12 +22,9 @@ export function installChildProcesses(): void {
 
 /** Follows ProcessWrap of process_wrap.cc, after a `uv_spawn` that has failed. */
 class Process {
-  /** Newer versions of Node pass the options one by one. */
-  spawn(first: SpawnOptions | string, args: string[], _cwd: unknown, _env: unknown, stdio: unknown[]): number {
-    const options = typeof first === 'string' ? { file: first, args, stdio } : first;
-    for (const { type, handle } of options.stdio)
-      if (type === 'pipe' || type === 'overlapped') handle.openWithoutPeer();
-    return refuse(options);
+  spawn(file: string, args: string[], _cwd: unknown, _env: unknown, stdio: readonly NodeInternal[]): number {
+    for (const { type, handle } of stdio) if (type === 'pipe' || type === 'overlapped') handle.openWithoutPeer();
+    return refuse({ file, args });
   }
 
   kill(): number {

@@ -43,7 +43,7 @@ export function replaceDate(global: { readonly Date: DateConstructor }): void {
 /** The binding returns its results in a shared buffer. */
 function replaceHrtime(): void {
   const methods = binding('process_methods');
-  const buffer: ArrayBuffer = methods.hrtimeBuffer.buffer ?? methods.hrtimeBuffer;
+  const buffer: ArrayBuffer = methods.hrtimeBuffer.buffer;
   const words = new Uint32Array(buffer);
   const nanoseconds = new BigUint64Array(buffer, 0, 1);
   replace(methods, {
@@ -65,7 +65,7 @@ function replacePerformance(): void {
     getMilestoneTimestamp: () => 0,
   });
   // Computing takes almost no virtual time, so the loop is always idle.
-  replace(binding('performance'), { now: uptimeMs, loopIdleTime: uptimeMs, uvMetricsInfo: () => [0, 0, 0] });
+  replace(binding('performance'), { now: uptimeMs, loopIdleTime: uptimeMs, uvMetricsInfo: () => undefined });
   whenLoaded('internal/perf/event_loop_utilization', (exports) => {
     const eventLoopUtilization = (first?: NodeInternal, second?: NodeInternal) => {
       const idle = second === undefined ? uptimeMs() - (first?.idle ?? 0) : first.idle - second.idle;

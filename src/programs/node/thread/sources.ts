@@ -131,7 +131,7 @@ function watchWrites(prototype: NodeInternal, name: string, note: (stream: NodeI
   else Object.setPrototypeOf(prototype, Object.assign(Object.create(owner), { [name]: watched }));
 }
 
-/** Since Node 24, an HTTP message holds its chunks back, and a later call passes them to the socket. */
+/** An HTTP message holds its chunks back, and a later call passes them to the socket. */
 function noteChunk({ socket }: NodeInternal): void {
   if (!socket) return;
   const source = findCaller()?.source;

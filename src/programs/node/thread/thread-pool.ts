@@ -88,7 +88,7 @@ function replaceCryptoJobs(): void {
   const costsUs = new WeakMap<object, number>();
   for (const name of Object.keys(crypto).filter((each) => each.endsWith('Job'))) {
     const { run } = crypto[name].prototype;
-    // A job is synchronous, calls `ondone`, or returns a promise (Web Crypto in newer versions).
+    // A job is synchronous, calls `ondone`, or returns a promise (Web Crypto).
     crypto[name].prototype.run = function (this: NodeInternal) {
       const result = run.call(this);
       if (this.ondone !== undefined) this.ondone = afterRealWork('crypto', this.ondone.bind(this), costsUs.get(this));

@@ -1,5 +1,5 @@
 /** Replaces the bindings of Node's `fs` with the simulated file system. Unknown functions are refused. */
-import { binding, refuseUnsimulated, replace } from '../system.ts';
+import { binding, execAdvice, refuseUnsimulated, replace } from '../system.ts';
 import { copyOperations } from './copies.ts';
 import { close, linuxFlags, open } from './descriptors.ts';
 import { directoryOperations, opendir } from './directories.ts';
@@ -48,7 +48,7 @@ function replacementOf(name: string): unknown {
   if (byPath[name]) return asBindingFunction(name, byPath[name]);
   // Not an arrow function: `name` may be a class, and `new` must reach this error too.
   function refused(): never {
-    refuseUnsimulated(`${name} of Node's fs binding`, 'use another version of Node');
+    refuseUnsimulated(`${name} of Node's fs binding`, execAdvice());
   }
   return classes[name] ?? refused;
 }

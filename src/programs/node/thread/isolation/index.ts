@@ -72,7 +72,7 @@ function isolateContexts(): void {
   const contextify = binding('contextify');
   const { makeContext } = contextify;
   contextify.makeContext = (sandbox: object | symbol, ...options: unknown[]) => {
-    const context = makeContext(sandbox, ...options) ?? sandbox;
+    const context = makeContext(sandbox, ...options);
     isolateContext(internal('vm').runInContext('this', context), typeof sandbox === 'object' ? sandbox : {});
     return context;
   };

@@ -55,7 +55,7 @@ function formatVirtualNow(global: Global): void {
   });
 }
 
-/** Since Node 26. */
+/** Node can be built without `Temporal`. */
 function fixTemporal({ Temporal }: NodeInternal): void {
   if (Temporal === undefined) return;
   const instant = () => Temporal.Instant.fromEpochMilliseconds(Date.now());

@@ -64,7 +64,7 @@ function checkSeeding({ randomFillSync }: NodeInternal): void {
   nextForBytes = seeded;
   if (sample.every((byte) => byte === 1)) return;
   simulatorOneWay.process.warn(
-    `gets real random bytes, because tutti cannot seed them on Node ${process.version}; use an older Node`,
+    `gets real random bytes, because tutti cannot seed them on Node ${process.version}; update tutti, or use Node 26.15`,
   );
 }
 
@@ -80,8 +80,7 @@ function replaceJobs(crypto: NodeInternal): void {
     crypto[name] = new Proxy(crypto[name], { construct });
   };
   replaceJob('RandomBytesJob', fillRange);
-  // Recent releases of Node 24 fill synchronously without a job.
-  crypto.randomFillSync &&= fillRange;
+  crypto.randomFillSync = fillRange;
   replaceJob('SecretKeyGenJob', (bits) => {
     const handle = new crypto.KeyObjectHandle();
     handle.init(crypto.kKeyTypeSecret, seededBytes(bits >>> 3));
@@ -89,9 +88,8 @@ function replaceJobs(crypto: NodeInternal): void {
   });
 }
 
-/** Newer versions of Node make the whole `CryptoKey` in C++. The real key gives the parameters for a seeded one. */
+/** Node makes the whole `CryptoKey` in C++. The real key gives the parameters for a seeded one. */
 function replaceWebKeys(subtle: NodeInternal): void {
-  if (binding('crypto').kCryptoJobWebCrypto === undefined) return;
   const { generateKey, importKey } = subtle;
   replace(subtle, {
     async generateKey(...args: unknown[]) {

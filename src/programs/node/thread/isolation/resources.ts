@@ -92,7 +92,7 @@ function macAddress(): string {
 function replaceUsage(): void {
   const cpuUsage = (since?: NodeJS.CpuUsage) => ({ user: cpuUs() - (since?.user ?? 0), system: 0 });
   const noUsage = Object.fromEntries(Object.keys(process.resourceUsage()).map((name) => [name, 0]));
-  const statistics = {
+  replace(process, {
     cpuUsage,
     threadCpuUsage: cpuUsage,
     memoryUsage: Object.assign(() => ({ ...memory }), { rss: () => memory.rss }),
@@ -101,8 +101,7 @@ function replaceUsage(): void {
     constrainedMemory: () => 0,
     execPath,
     argv: process.argv.with(0, execPath),
-  };
-  replace(process, Object.fromEntries(Object.entries(statistics).filter(([name]) => name in process)));
+  });
 }
 
 /** The binding returns its results in shared buffers. */

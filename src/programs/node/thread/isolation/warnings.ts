@@ -3,7 +3,7 @@ import { type NodeInternal, replace, simulatorOneWay } from '../system.ts';
 
 type Condition = (args: NodeInternal[]) => boolean;
 
-/** Warns when one of these functions or classes is used. Names that this version of Node lacks are skipped. */
+/** Warns when one of these functions or classes is used. Skips names that Node's OpenSSL lacks. */
 export function warnOnUse(owner: NodeInternal, names: readonly string[], warning: string, applies?: Condition): void {
   const check = (args: unknown[]) => {
     if (applies?.(args) ?? true) simulatorOneWay.process.warn(warning);

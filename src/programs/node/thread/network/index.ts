@@ -24,8 +24,7 @@ export function installNetwork(): void {
   installDns();
   beforeBuiltinLoads('_http_common', installHttpParser);
   beforeBuiltinLoads('_http_common', installHttpConnections);
-  const tlsModule = BuiltinModule.map.has('internal/tls/wrap') ? 'internal/tls/wrap' : '_tls_wrap';
-  beforeBuiltinLoads(tlsModule, installTls);
+  beforeBuiltinLoads('internal/tls/wrap', installTls);
   beforeBuiltinLoads('internal/http2/core', installHttp2);
 }
 

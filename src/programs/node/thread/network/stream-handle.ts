@@ -60,7 +60,7 @@ export abstract class StreamHandle {
   /** Returns a status, or completes the request later. */
   protected abstract write(request: StreamRequest, bytes: Uint8Array): number | 'pending';
 
-  /** Node 26 gives no request, and expects a new one as the result if the write is pending. */
+  /** `net` gives no request, and expects a new one as the result if the write is pending. */
   writeBuffer(given: StreamRequest | null, bytes: Uint8Array): number | StreamRequest {
     if (!ArrayBuffer.isView(bytes)) {
       throw Object.assign(new TypeError('Second argument must be a buffer'), { code: 'ERR_INVALID_ARG_TYPE' });

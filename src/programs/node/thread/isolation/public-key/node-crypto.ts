@@ -11,8 +11,7 @@ export function keyObjectOf(given: NodeInternal, parse: 'createPrivateKey' | 'cr
   const key = given.key ?? given;
   if (keys.isKeyObject(key)) return key;
   if (!keys.isCryptoKey(key)) return keys[parse](given);
-  // Newer versions of Node print a warning if `from` gets a key that is not extractable.
-  if (keys.getCryptoKeyHandle === undefined) return keys.KeyObject.from(key);
+  // `KeyObject.from` would print a warning for a key that is not extractable.
   const KeyClass = key.type === 'private' ? keys.PrivateKeyObject : keys.PublicKeyObject;
   return new KeyClass(keys.getCryptoKeyHandle(key));
 }
