@@ -100,6 +100,15 @@ it.each([
   expect(result).toMatchObject({ findings: [], warnings: [expect.stringMatching(warning)] });
 });
 
+it('reports no garbage collection to a PerformanceObserver', () => {
+  // The hash lets the real event loop run, which would deliver the entries.
+  const { lines } = runSource(`let count = 0;
+    new PerformanceObserver((list) => (count += list.getEntries().length)).observe({ type: 'gc' });
+    for (let turn = 0; turn < 50; turn++) globalThis.garbage = new Array(1e6).fill(0);
+    require('node:crypto').pbkdf2('a', 'b', 1, 8, 'sha1', () => setTimeout(() => console.log(count), 10));`);
+  expect(lines).toEqual(['0']);
+});
+
 it('shows no real memory in a new buffer', () => {
   const { lines } = runSource(`for (const allocate of [Buffer.allocUnsafe, Buffer.allocUnsafeSlow])
     console.log(Array.from({ length: 99 }, () => allocate(3000)).some((bytes) => bytes.some(Boolean)));`);

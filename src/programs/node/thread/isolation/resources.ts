@@ -34,8 +34,7 @@ export function installResources(): void {
   const performance = binding('performance');
   const { createELDHistogram } = performance;
   replace(performance, {
-    installGarbageCollectionTracking: ignore,
-    removeGarbageCollectionTracking: ignore,
+    updateGarbageCollectionTracking: ignore,
     createELDHistogram: (...args: unknown[]) => Object.assign(createELDHistogram(...args), { start: ignore }),
   });
   whenLoaded('internal/histogram', ({ RecordableHistogram }) => {
