@@ -236,7 +236,7 @@ function isDatedFile([, , options]: readonly unknown[]): boolean {
 interface Ban {
   /**
    * The path to the object from the globals (the empty path) or from a module of Node
-   * (`node:timers/promises.scheduler`). Ignored if this version of Node has no such object.
+   * (`node:timers/promises.scheduler`). Ignored if the platform, such as a browser, has no such object.
    */
   readonly owner: string;
   /** Names of functions and classes, or `all`. */

@@ -1,5 +1,4 @@
-/** Here because Node's versions offer different ways to load native code, and this folder runs on each version. */
-import { isBuiltin } from 'node:module';
+/** The ways in which Node loads native code, which would run outside the simulation. */
 import { join } from 'node:path';
 import { expect, it } from 'vitest';
 import { simulatedProgram } from '../../support/simulated-program.ts';
@@ -11,7 +10,7 @@ function violationsOf(source: string): readonly string[] {
   return notes.contractViolations.map(({ description }) => description);
 }
 
-it.for([
+it.each([
   ['crypto', `m.setEngine('/x.so')`],
   ['tls', `m.createSecureContext({ clientCertEngine: '/x.so' })`],
   ['tls', `m.createSecureContext({ privateKeyEngine: '/x.so', privateKeyIdentifier: 'key' })`],
@@ -22,8 +21,7 @@ it.for([
   ['process', `m._linkedBinding('x')`],
   ['process', `m.binding('tty_wrap').TTY()`],
   ['process', `({ ...m.binding('tty_wrap'), ...m.binding('tty_wrap').__proto__ }).TTY()`],
-])('refuses native code through %s: %s', ([module, call], { skip }) => {
-  skip(!isBuiltin(`node:${module}`));
+])('refuses native code through %s: %s', (module, call) => {
   expect(violationsOf(`const m = require('node:${module}');\n${call};`)).toEqual([
     expect.stringContaining('cannot be simulated'),
   ]);
@@ -31,7 +29,7 @@ it.for([
 
 it('does not let OpenSSL open a key by its URL', () => {
   expect(violationsOf(`require('node:crypto').createPrivateKey(new URL('file:///key.pem'));\n`)).toEqual([
-    expect.stringMatching(/cannot be simulated|ERR_INVALID_ARG_TYPE|must be of type/),
+    expect.stringContaining('cannot be simulated'),
   ]);
 });
 

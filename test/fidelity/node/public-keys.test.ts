@@ -1,5 +1,5 @@
 /** Randomized cryptography depends only on the seed, and real Node accepts its results. */
-import { constants, createECDH, createPrivateKey, createPublicKey, privateDecrypt, verify } from 'node:crypto';
+import { createECDH, createPrivateKey, createPublicKey, privateDecrypt, verify } from 'node:crypto';
 import { expect, it } from 'vitest';
 import { runAlone } from '../../support/single-program.ts';
 import { expectSameOutput } from './compare.ts';
@@ -12,14 +12,8 @@ function decrypt(
   options: { readonly padding?: number; readonly oaepLabel?: string },
   ciphertext: Buffer,
 ): string {
-  const { RSA_PKCS1_PADDING, RSA_NO_PADDING } = constants;
   const oaepLabel = bytesOf(options.oaepLabel ?? '');
-  if (options.padding !== RSA_PKCS1_PADDING)
-    return privateDecrypt({ key, ...options, oaepLabel }, ciphertext).toString();
-  // Node 20 refuses to remove this padding.
-  const padded = privateDecrypt({ key, padding: RSA_NO_PADDING }, ciphertext);
-  expect(padded.readUInt16BE()).toBe(2);
-  return padded.subarray(padded.indexOf(0, 2) + 1).toString();
+  return privateDecrypt({ key, ...options, oaepLabel }, ciphertext).toString();
 }
 
 function expectValid(line: string): void {

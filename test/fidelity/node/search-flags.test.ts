@@ -1,4 +1,4 @@
-/** `explore` sets V8 flags for the threads of programs. They differ between versions of Node, and must change no run. */
+/** `explore` sets V8 flags for the threads of programs. They must change no run. */
 import { expect, it } from 'vitest';
 import { tutti } from '../../support/command.ts';
 import { temporaryFolder } from '../../support/temporary-folder.ts';

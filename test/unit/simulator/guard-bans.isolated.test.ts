@@ -35,13 +35,10 @@ const noon = new Date(1_700_000_000_000);
 /** For functions that must not do their work here: without arguments they complain about that. */
 const bare = (call: (...args: never[]) => unknown) => () => (call as () => unknown)();
 
-/** Node's types do not know them, or not yet. */
-const { navigator, WebAssembly } = globalThis as never as {
-  navigator?: { hardwareConcurrency: number; language: string };
+/** Node's types do not know it. */
+const { WebAssembly } = globalThis as never as {
   WebAssembly: { compile(bytes: Uint8Array): unknown };
 };
-const { fromAsync } = Array as never as { fromAsync?: (list: unknown) => unknown };
-const { waitAsync } = Atomics as never as { waitAsync(...args: unknown[]): object };
 
 /** Written down by hand, and not from the guard's own table. */
 const banned: readonly (readonly [description: string, call: () => unknown])[] = [
@@ -116,7 +113,7 @@ const banned: readonly (readonly [description: string, call: () => unknown])[] =
   ['calls WebAssembly.compile()', () => WebAssembly.compile(bytes)],
   ['calls AbortSignal.timeout()', () => AbortSignal.timeout(1)],
   ['calls Atomics.wait()', () => Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 1)],
-  ['calls Atomics.waitAsync()', () => waitAsync(new Int32Array(new SharedArrayBuffer(4)), 0, 1)],
+  ['calls Atomics.waitAsync()', () => Atomics.waitAsync(new Int32Array(new SharedArrayBuffer(4)), 0, 1)],
   ['calls new WeakRef()', () => new WeakRef({})],
   ['calls new FinalizationRegistry()', () => new FinalizationRegistry(() => undefined)],
   ['calls new Intl.Collator()', () => new Intl.Collator()],
@@ -154,19 +151,13 @@ const banned: readonly (readonly [description: string, call: () => unknown])[] =
   ['calls os.freemem()', () => os.freemem()],
   ['calls dns/promises.lookup()', bare(dnsPromises.lookup)],
   ['calls worker_threads.receiveMessageOnPort()', bare(workerThreads.receiveMessageOnPort)],
+  ['reads navigator.hardwareConcurrency', () => navigator.hardwareConcurrency],
+  ['reads navigator.language', () => navigator.language],
+  ['calls Array.fromAsync()', () => Array.fromAsync([])],
 ];
-
-/** What only some versions of Node have: its owner, the sentence, and the call. */
-const newer: readonly (readonly [owner: unknown, description: string, call: () => unknown])[] = [
-  [navigator, 'reads navigator.hardwareConcurrency', () => navigator?.hardwareConcurrency],
-  [navigator, 'reads navigator.language', () => navigator?.language],
-  [fromAsync, 'calls Array.fromAsync()', () => fromAsync?.([])],
-];
-
-const all = [...banned, ...newer.filter(([owner]) => owner !== undefined).map(([, ...row]) => row)];
 
 describe('a watching guard', () => {
-  it.each(all)('%s', (description, call) => {
+  it.each(banned)('%s', (description, call) => {
     expect(() => runGuarded(call)).toThrow(BannedCall);
     expect(guard.contractViolations).toEqual([
       {
@@ -195,15 +186,18 @@ describe('a watching guard', () => {
 });
 
 describe('a guard that does not watch', () => {
-  it.each(all.filter(([description]) => description !== 'calls process.exit()'))('changes nothing: %s', (_, call) => {
-    let answer: unknown;
-    try {
-      answer = call();
-    } catch (error) {
-      // Some calls above complain about their arguments: Node's complaint, not the guard's.
-      expect(error).not.toBeInstanceOf(BannedCall);
-    }
-    if (answer instanceof Promise) answer.catch(() => undefined);
-    expect(guard.contractViolations).toEqual([]);
-  });
+  it.each(banned.filter(([description]) => description !== 'calls process.exit()'))(
+    'changes nothing: %s',
+    (_, call) => {
+      let answer: unknown;
+      try {
+        answer = call();
+      } catch (error) {
+        // Some calls above complain about their arguments: Node's complaint, not the guard's.
+        expect(error).not.toBeInstanceOf(BannedCall);
+      }
+      if (answer instanceof Promise) answer.catch(() => undefined);
+      expect(guard.contractViolations).toEqual([]);
+    },
+  );
 });

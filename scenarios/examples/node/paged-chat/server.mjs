@@ -36,7 +36,7 @@ createServer(async (request, response) => {
   }
 }).listen(3000);
 
-/** In newer versions of Node, `readline` also ends a line at U+2028 and U+2029, which JSON does not escape. */
+/** Node's `readline` also ends a line at U+2028 and U+2029, which JSON does not escape. */
 function jsonLine(value) {
   return `${JSON.stringify(value).replaceAll('\u2028', '\\u2028').replaceAll('\u2029', '\\u2029')}\n`;
 }

@@ -37,9 +37,6 @@ function describe(path, value, depth) {
   }
 }
 
-// Node 20 has a getter for this global, which the comparison would skip.
-Object.defineProperty(globalThis, 'BroadcastChannel', { value: BroadcastChannel });
-
 for (const name of builtinModules) if (!skippedModules.test(name)) describe(name, require(name), 3);
 describe('global', globalThis, 4);
 

@@ -22,7 +22,7 @@ async function serve(server, use) {
     return await use(server.address().port, server);
   } finally {
     server.close();
-    server.closeAllConnections?.();
+    server.closeAllConnections();
   }
 }
 
@@ -118,7 +118,6 @@ require('./checks.cjs')({
   'HTTP/2 over TLS': () =>
     serve(http2.createSecureServer(credentials, echo), (port) => postOverHttp2(`https://${host}:${port}`)),
   'HTTP/2 is refused': () => once(http2.connect(`http://${host}:2`), 'connect'),
-  // Node 20 has no WebSocket, and throws in both runs.
   WebSocket: () =>
     serve(http.createServer().on('upgrade', greetOverWebSocket), async (port) => {
       const [{ data }] = await once(new WebSocket(`ws://${host}:${port}`), 'message');

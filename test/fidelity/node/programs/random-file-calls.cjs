@@ -57,8 +57,7 @@ for (const tree of fs.readdirSync('trees')) {
     try {
       console.log(tree, title, JSON.stringify(call()));
     } catch ({ message }) {
-      // Newer versions of Node add the path to some failed reads.
-      console.log(tree, message.replace(/, read '.*/, ', read'));
+      console.log(tree, message);
     }
   }
 }
