@@ -6,46 +6,37 @@ import { setFlagsFromString } from 'node:v8';
 import type { RunCost } from '../../simulator/index.ts';
 
 /**
- * For runs in one long-lived thread: those of a protocol, and those of Linux programs, whose tracer is that thread. In
- * Node 20, these flags and `rareCollections` save 10 to 20% of the CPU time of 100 seeds of the built-in Raft chat. A
- * search of Python programs on Postgres takes 8% less CPU time with these flags than with `manyThreadsFlags`.
+ * For runs in one long-lived thread: those of a protocol, and those of Linux programs, whose tracer is that thread.
+ * Together with `rareCollections`, these flags save about 5% of the CPU time of 30 seeds of the built-in Raft chat.
  */
 const oneThreadFlags = [
-  // Inline less: a run spreads its time over a thousand functions, so with V8's default limit of 920, JIT compilation
-  // takes a quarter of the time.
+  // Inline less than V8's default of 920: a run spreads its time over a thousand functions, which all need compiling.
   '--max-inlined-bytecode-size-cumulative=200',
   // Delayed packets are long-lived, which makes V8 allocate all packets in the old generation, even in later runs.
   '--no-allocation-site-pretenuring',
-  // The workers already use every core.
-  '--no-parallel-scavenge',
 ];
 
 /**
  * Each full garbage collection drops the compiled code of closures, so collect less often. The heap limit still holds.
- * Runs that keep their traces do without this flag, because it would add 40 to 70 MB.
+ * Runs that keep their traces do without this flag, because their heaps are large already.
  */
 const rareCollections = '--heap-growing-percent=500';
 
-const nodeVersion = Number.parseInt(process.versions.node, 10);
-
 /**
  * Each simulated Node process is a thread that usually lives for less than a second, and spends most of it loading
- * modules. By default, V8 optimizes that code just before the thread ends, and keeps collecting a heap that only grows.
- * In Node 20, these flags save about a tenth of the CPU time of a search of Parse Server. A search of a small program is
- * no slower, although any flag invalidates the code cache of Node's own modules.
+ * modules. By default, V8 keeps collecting a heap that only grows. These flags save about 5% of the CPU time of a search
+ * of a NestJS chat, although any flag invalidates the code cache of Node's own modules.
  */
 const manyThreadsFlags = [
   // In MB. V8 lowers the second size to half of the thread's limit, so `memory` still holds.
   '--min-semi-space-size=8',
   '--initial-old-space-size=128',
-  // Optimize a function about ten times later.
-  nodeVersion === 20 ? '--interrupt-budget=600000' : '--invocation-count-for-turbofan=30000',
 ];
 
 /** The flags are set only up to this Node version, because a newer V8 may not know them and would print an error. */
 const newestTestedNode = 26;
 
-const isTestedNode = nodeVersion <= newestTestedNode;
+const isTestedNode = Number.parseInt(process.versions.node, 10) <= newestTestedNode;
 
 type Cost = Pick<RunCost, 'startsThreads' | 'keepsTrace'>;
 
@@ -60,10 +51,10 @@ function flagsFor(costs: readonly Cost[]): readonly string[] {
 }
 
 /**
- * Node flags for one large run of a protocol. They use more memory to save time. With 100,000 clients, semi-spaces of
- * 64 MB would take 50 MB more and save about 1% of the time. They are not used for programs, because each program's
- * thread would get the large young generation, and the trace of their run makes the heap large already.
+ * Node flags for one large run of a protocol. They use more memory to save time. With 100,000 clients, the rarer
+ * full collections save about 6% of the CPU time. The flags are not used for programs, because each program's thread
+ * would get the large young generation, and the trace of their run makes the heap large already.
  */
 export const largeRunFlags: readonly string[] = isTestedNode
-  ? ['--min-semi-space-size=32', '--max-semi-space-size=32', '--heap-growing-percent=400', '--no-parallel-scavenge']
+  ? ['--min-semi-space-size=32', '--max-semi-space-size=32', '--heap-growing-percent=400']
   : [];
