@@ -84,7 +84,7 @@ export function loadProtocol(
   return { protocol: value, reloadProtocol, fingerprint, files, contractViolations };
 }
 
-/** `jiti` leaves CommonJS files and packages to Node, and Node 20 has no public hook for `require`. */
+/** `jiti` leaves CommonJS files and packages to Node. */
 function checkingRequires<Value>(checkFile: (path: string) => void, action: () => Value): Value {
   const { prototype } = NodeModule;
   const load: (path: string) => void = Reflect.get(prototype, 'load');

@@ -110,7 +110,7 @@ function replaceHeapStatistics(): void {
   heap[v8.kTotalHeapSizeIndex] = memory.heapTotal;
   heap[v8.kUsedHeapSizeIndex] = memory.heapUsed;
   heap[v8.kHeapSizeLimitIndex] = freeBytes;
-  heap[v8.kTotalAvailableSizeIndex] = freeBytes - memory.heapUsed;
+  heap[v8.kTotalAvailableSize] = freeBytes - memory.heapUsed;
   replace(v8, {
     updateHeapStatisticsBuffer: ignore,
     updateHeapCodeStatisticsBuffer: ignore,
