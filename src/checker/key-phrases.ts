@@ -47,7 +47,7 @@ const verbsOfContract: Readonly<Record<ContractViolation['check'], string>> = {
   'limit-exceeded': 'does not return in time',
   flood: 'causes a flood of events',
   'not-quiescent': 'does not become idle',
-  asynchronous: 'creates a promise',
+  asynchronous: 'uses a real promise',
   banned: 'makes a banned call',
   misused: 'misuses the API of tutti',
   impure: 'sends non-plain data, or modifies data that it has sent',

@@ -24,7 +24,7 @@ const contractChecks: Record<ContractViolation['check'], string> = {
   'limit-exceeded': 'protocol code returns in time',
   flood: 'packets and timers do not multiply without bound',
   'not-quiescent': 'while nothing is requested or broken, disks stop growing and only heartbeats are sent',
-  asynchronous: 'protocol code returns no thenable and creates no promise',
+  asynchronous: 'protocol code uses no promise that tutti cannot schedule',
   banned: 'protocol code calls nothing that makes a run depend on more than its seed',
   misused: 'protocol code uses its Host only within its own handlers, and as the contract says',
   impure:

@@ -7,7 +7,7 @@ import fs, { constants } from 'node:fs';
 import { readdir, rename, stat, unlink } from 'node:fs/promises';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
-import type { Disk, DiskCallback, DiskError } from '../contract/index.ts';
+import { type Disk, type DiskCallback, type DiskError, withPromises } from '../contract/index.ts';
 
 /**
  * The limit for concurrent operations, so that a burst cannot use up the file descriptors. Reads and all other
@@ -68,7 +68,7 @@ export function realDisk(folder: string, onResult: OnDiskResult): Disk {
     if (queue.running < maxOpenFiles) start();
     else queue.waiting.push(start);
   }
-  return {
+  return withPromises({
     list: (done) => run('list', done, [], async () => (await readdir(folder)).sort()),
     size: (file, done) => run('size', done, [file], async (path) => (await stat(path)).size),
     read: (file, offset, length, done) => run('read', done, [file], (path) => readAt(path, offset, length)),
@@ -82,7 +82,7 @@ export function realDisk(folder: string, onResult: OnDiskResult): Disk {
     rename: (from, to, done) => run('rename', done, [from, to], (path, other) => rename(path, other)),
     remove: (file, done) => run('remove', done, [file], (path) => unlink(path)),
     syncDirectory: (done) => run('syncDirectory', done, [], sync),
-  };
+  });
 }
 
 /** Calls fsync on a file or a directory. */

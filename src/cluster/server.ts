@@ -2,8 +2,10 @@
  * One server of a real cluster: its folder, its ports, and the protocol's process with real timers, network and disk.
  * The protocol is the code that also runs in the simulator.
  */
+
 import { createSecureContext } from 'node:tls';
 import type { AnyPacket, DiskError, NodeId, Observer, Process } from '../contract/index.ts';
+import { whenStarted } from '../contract/index.ts';
 import { InputError } from '../scenario/errors.ts';
 import { adminListener } from './admin.ts';
 import { ClientSockets } from './client-sockets.ts';
@@ -97,7 +99,7 @@ export async function serve(cluster: Cluster, self: ClusterServer, options: Serv
         observers: [monitor.observer, options.observer ?? {}],
       });
       peers.start();
-      running = self.spec.boot(host);
+      running = whenStarted(host, self.spec.boot(host));
       options.onListening();
       if (options.signal.aborted) resolve();
       options.signal.addEventListener('abort', () => resolve());

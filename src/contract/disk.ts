@@ -23,14 +23,18 @@ export type DiskCallback<Value = undefined> = (error: DiskError | undefined, val
  * A node's files, in one flat directory. A name has 1 to 255 characters of printable ASCII without spaces and slashes.
  * Offsets, lengths and sizes are in bytes. Invalid arguments throw a TypeError or a RangeError.
  *
- * Operations complete asynchronously and in any order, even on the same file. If the order matters, wait for the
- * callback. `write` copies its bytes at the call, so the caller may reuse the array.
+ * Operations complete asynchronously and in any order, even on the same file. If the order matters, wait for
+ * each result. A call without a callback returns a promise, which is rejected with an `Error` that has the `code` of a
+ * `DiskError`. `write` copies its bytes at the call, so the caller may reuse the array.
  *
  * A power loss may destroy any subset of the unsynced sectors, or half of a sector. It may undo an unsynced truncation
  * together with the later changes of that file. Of the unsynced changes of the directory (creations, renames and
  * removals), it keeps some prefix and undoes the rest.
  */
-export interface Disk {
+export type Disk = CallbackDisk & PromiseDisk;
+
+/** The calls of a `Disk` that take a callback. */
+export interface CallbackDisk {
   /** Lists the names of all files, sorted. */
   list(done: DiskCallback<readonly string[]>): void;
   /** Gets the size of the file in bytes. Fails with `missing` if the file does not exist. */
@@ -49,6 +53,50 @@ export interface Disk {
   remove(file: string, done: DiskCallback): void;
   /** Makes the creations, renames and removals of files durable, like fsync on a directory. */
   syncDirectory(done: DiskCallback): void;
+}
+
+/** The same calls without a callback. */
+export interface PromiseDisk {
+  list(): Promise<readonly string[]>;
+  size(file: string): Promise<number>;
+  read(file: string, offset: number, length: number): Promise<Uint8Array>;
+  write(file: string, offset: number, bytes: Uint8Array): Promise<void>;
+  truncate(file: string, size: number): Promise<void>;
+  sync(file: string): Promise<void>;
+  rename(from: string, to: string): Promise<void>;
+  remove(file: string): Promise<void>;
+  syncDirectory(): Promise<void>;
+}
+
+/** Makes a `Disk` from its calls with callbacks, for example to replace one of them in a mutant. */
+export function withPromises(disk: CallbackDisk): Disk {
+  type Done<Value = undefined> = DiskCallback<Value> | undefined;
+  const both = {
+    list: (done: Done<readonly string[]>) => call(done, (end) => disk.list(end)),
+    size: (file: string, done: Done<number>) => call(done, (end) => disk.size(file, end)),
+    read: (file: string, offset: number, length: number, done: Done<Uint8Array>) =>
+      call(done, (end) => disk.read(file, offset, length, end)),
+    write: (file: string, offset: number, bytes: Uint8Array, done: Done) =>
+      call(done, (end) => disk.write(file, offset, bytes, end)),
+    truncate: (file: string, size: number, done: Done) => call(done, (end) => disk.truncate(file, size, end)),
+    sync: (file: string, done: Done) => call(done, (end) => disk.sync(file, end)),
+    rename: (from: string, to: string, done: Done) => call(done, (end) => disk.rename(from, to, end)),
+    remove: (file: string, done: Done) => call(done, (end) => disk.remove(file, end)),
+    syncDirectory: (done: Done) => call(done, (end) => disk.syncDirectory(end)),
+  };
+  return both as Disk;
+}
+
+function call<Value>(
+  done: DiskCallback<Value> | undefined,
+  start: (end: DiskCallback<Value>) => void,
+): Promise<Value> | undefined {
+  if (done !== undefined) return void start(done);
+  const { promise, resolve, reject } = Promise.withResolvers<Value>();
+  // Only now does the stack have the line of the call.
+  const failure = new Error('a disk call has failed');
+  start((error, value) => (error === undefined ? resolve(value) : reject(Object.assign(failure, error))));
+  return promise;
 }
 
 /** A message on a disk. `digest` is the hash of its bytes, computed with `digest` from `tutti/bytes`. */

@@ -1,9 +1,17 @@
 /**
- * `tutti/contract`: the interface between tutti and a protocol. `Boot` starts a process, which uses a `Host` instead of
- * Node's API, and reports events to the checker through an `Observer`. A `Property` checks one guarantee, and reports a
+ * `tutti/contract`: the interface between tutti and a protocol. `Boot` starts a process, which uses a `Host` for its packets
+ * and files, and reports events to the checker through an `Observer`. A `Property` checks one guarantee, and reports a
  * `Violation` when a run breaks it.
  */
-export type { Disk, DiskCallback, DiskError, DiskReader, DurableMessage } from './disk.ts';
+export {
+  type CallbackDisk,
+  type Disk,
+  type DiskCallback,
+  type DiskError,
+  type DiskReader,
+  type DurableMessage,
+  withPromises,
+} from './disk.ts';
 export type { ErrorOrigin, FindingKey } from './finding-key.ts';
 export {
   allowsMissedMessages,
@@ -70,6 +78,7 @@ export {
   type Topology,
 } from './protocol.ts';
 export { type StableStorage, withStableStorage } from './stable-storage.ts';
+export { whenStarted } from './startup.ts';
 export {
   type ChangeKind,
   type ChangeOperation,

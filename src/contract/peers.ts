@@ -3,10 +3,11 @@
  * such a protocol as clients. Each room is a separate group of peers, with fixed members. Tiers of servers, such as a
  * master, may run beside the peers.
  */
-import type { Disk } from './disk.ts';
+import { type Disk, withPromises } from './disk.ts';
 import { type Observer, observationNames } from './observer.ts';
 import type { AnyPacket, Host, Process } from './process.ts';
 import type { CommandSpec, Mutant, NodeSpec, Protocol, Tier, Topology } from './protocol.ts';
+import { whenStarted } from './startup.ts';
 import type { Message, MessageId, NodeId, RoomId, RoomSpec } from './values.ts';
 
 /** The environment of a server beside the peers, in one room. */
@@ -29,7 +30,7 @@ export interface PeerHost<Packet extends AnyPacket> extends TierHost<Packet> {
   deliver(message: Message): void;
 }
 
-/** The handlers of a peer. They are synchronous, return nothing and do not throw. */
+/** The handlers of a peer. The rules of `Process` apply. */
 export interface Peer<Packet extends AnyPacket> {
   /** Broadcasts a message of the application, which all peers should deliver, including this one. */
   broadcast(message: Message): void;
@@ -48,7 +49,7 @@ export type TierServer<Packet extends AnyPacket> = Omit<Peer<Packet>, 'broadcast
 /** Servers beside the peers. Their names are those of the tier with a number: master-1, master-2, … */
 export interface PeerTier<Packet extends AnyPacket> extends Tier, Pick<NodeSpec, 'isReliable'> {
   /** Starts a server in one room. Like a peer, a server runs once for each room. */
-  boot(host: TierHost<Packet>): TierServer<Packet>;
+  boot(host: TierHost<Packet>): TierServer<Packet> | Promise<TierServer<Packet>>;
 }
 
 /** A protocol whose peers all run the same code. `topology.clients` is their number, and their names are c1, c2, … */
@@ -70,7 +71,7 @@ export interface PeerProtocol<Packet extends AnyPacket>
   /** The servers beside the peers, such as a master or a sequencer, by the name of their tier. */
   readonly tiers?: Readonly<Record<string, PeerTier<Packet>>>;
   /** Starts a peer in one room. It is called at the start of the run, and at each restart after a crash. */
-  peer(host: PeerHost<Packet>): Peer<Packet>;
+  peer(host: PeerHost<Packet>): Peer<Packet> | Promise<Peer<Packet>>;
   /** Variants with known bugs, by name. */
   readonly mutants?: Readonly<Record<string, PeerMutant<Packet> | Mutant<Packet>>>;
 }
@@ -152,7 +153,8 @@ function layoutOfPeers<Packet extends AnyPacket>(
     if (spec === undefined) throw new TypeError(`there is no tier "${tier}"`);
     if (typeof spec.boot !== 'function') throw new TypeError(`the tier "${tier}" needs a \`boot\` function`);
     const { isReliable = false } = spec;
-    const boot = (host: Host<Packet>) => bootNode(host, topology, (roomHost) => spec.boot(roomHost));
+    const boot = (host: Host<Packet>) =>
+      bootNode(host, topology, (roomHost) => whenStarted(roomHost, spec.boot(roomHost)));
     for (const index of ids.keys())
       nodes.push({ name: `${tier}-${index + 1}`, role: 'server', tier, isReliable, boot });
   }
@@ -240,7 +242,7 @@ function lazyStatesOf(peersByRoom: ReadonlyMap<RoomId | undefined, Pick<Peer<Any
 function startPeer<Packet extends AnyPacket>(host: TierHost<Packet>, start: StartPeer<Packet>): Peer<Packet> {
   const { room } = host;
   const unacknowledged = new Set<MessageId>();
-  const peer = start({
+  const started = start({
     room,
     peers: host.peers,
     others: host.peers.filter((member) => member !== host.id),
@@ -252,6 +254,7 @@ function startPeer<Packet extends AnyPacket>(host: TierHost<Packet>, start: Star
     },
     ...membersOf(host),
   });
+  const peer = whenStarted(host, started, 'peer');
   return {
     ...(typeof peer.state === 'function' && { state: () => peer.state?.() }),
     ...(typeof peer.crashed === 'function' && { crashed: (node: NodeId) => peer.crashed?.(node) }),
@@ -301,7 +304,7 @@ function observerForRoom(observe: Observer, roomNumber: number, roomCount: numbe
 function diskWithPrefix(disk: Disk, prefix: string): Disk {
   const ownNames = (files: readonly string[]) =>
     files.filter((file) => file.startsWith(prefix)).map((file) => file.slice(prefix.length));
-  return {
+  return withPromises({
     list: (done) => disk.list((error, files) => done(error, error ? files : ownNames(files))),
     size: (file, done) => disk.size(prefix + file, done),
     read: (file, offset, length, done) => disk.read(prefix + file, offset, length, done),
@@ -311,5 +314,5 @@ function diskWithPrefix(disk: Disk, prefix: string): Disk {
     rename: (from, to, done) => disk.rename(prefix + from, prefix + to, done),
     remove: (file, done) => disk.remove(prefix + file, done),
     syncDirectory: (done) => disk.syncDirectory(done),
-  };
+  });
 }

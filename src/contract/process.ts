@@ -14,10 +14,16 @@ export interface AnyPacket {
   readonly summary?: string;
 }
 
-/** Starts a process on its node. It is called at the start of the run, and at each restart after a crash. */
-export type Boot<Packet extends AnyPacket> = (host: Host<Packet>) => Process<Packet>;
+/**
+ * Starts a process on its node. It is called at the start of the run, and at each restart after a crash. If it returns a
+ * promise, the node's events wait for it in order.
+ */
+export type Boot<Packet extends AnyPacket> = (host: Host<Packet>) => Process<Packet> | Promise<Process<Packet>>;
 
-/** A running process. Its handlers are synchronous, return nothing and do not throw. */
+/**
+ * A running process. Its handlers may be `async`, and the next event may arrive while an earlier handler awaits. An
+ * exception or an unhandled rejection ends the process, and is a finding.
+ */
 export interface Process<Packet extends AnyPacket> {
   /** A packet arrives. Packets may be lost, duplicated, delayed and reordered. */
   receive(from: NodeId, packet: Packet): void;
@@ -47,8 +53,8 @@ export interface Process<Packet extends AnyPacket> {
 }
 
 /**
- * A process's only access to its environment. The process may use the host only while one of its handlers runs; a call
- * at any other time fails the run as a misuse.
+ * A process's access to packets and files. Only the process itself may use its host; a call from the code of another
+ * node fails the run as a misuse.
  *
  * The host, its `disk` and its `observe` behave like plain objects of functions. So you can destructure them, as in
  * `const { send, random } = host`, and replace a method in a copy, as in `{ ...host, send }`.

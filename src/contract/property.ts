@@ -122,8 +122,8 @@ export interface ContractViolation extends Pick<ViolationDetails, 'notes'> {
    * - `limit-exceeded`: a handler did not return in time
    * - `flood`: packets and timers cause more packets and timers without end
    * - `not-quiescent`: an idle system keeps writing, or sends more than heartbeats
-   * - `asynchronous`: a handler created a promise
-   * - `banned`: the code called a nondeterministic function, such as `Date.now`
+   * - `asynchronous`: the code used a real promise, which tutti cannot schedule
+   * - `banned`: the code called a function that tutti cannot simulate, such as `fs.readFile`
    * - `misused`: the code made an invalid call of the `Host`
    * - `impure`: a packet is not plain data, or a packet or message was mutated
    * - `misread`: a codec or the parser of a node's log (`DiskReader`) gave a wrong result, or none

@@ -6,21 +6,23 @@
 import { readFrame, writeFrame } from './bytes/frame.ts';
 import { decodePlainValue, encodePlainValue } from './bytes/plain-value.ts';
 import type { Disk, DiskCallback } from './disk.ts';
-import { missingDetector } from './model.ts';
 import type { AnyPacket, Host, Process } from './process.ts';
+import { Startup } from './startup.ts';
 
 /** One value that survives crashes and power losses. */
 export interface StableStorage<Value> {
   /** The durable value when this process started, or a copy of the initial value. The process may change it. */
   readonly retrieved: Value;
   /**
-   * Stores the value as it is now, atomically, and calls `done` when this value or a later one is durable. Until then,
-   * other handlers run, and a crash may leave an earlier value. Callbacks run in the order of their stores. Disk errors
-   * only delay them.
+   * Stores the value as it is now, atomically. The promise is fulfilled when this value or a later one is durable. Until
+   * then, other handlers run, and a crash may leave an earlier value. Stores complete in their order. Disk errors only
+   * delay them.
    *
    * @throws TypeError if the value has anything but primitives, arrays, plain objects, `Map`, `Set` and `Uint8Array`.
    */
-  store(value: Value, done?: () => void): void;
+  store(value: Value): Promise<void>;
+  /** The same with a callback. */
+  store(value: Value, done: (() => void) | undefined): void;
 }
 
 /**
@@ -30,55 +32,39 @@ export interface StableStorage<Value> {
  * @example
  * const peer = (host: PeerHost<{ kind: 'data'; message: Message }>) =>
  *   withStableStorage(host, [] as Message[], ({ retrieved: log, store }) => ({
- *     receive(_from, { message }) {
+ *     async receive(_from, { message }) {
  *       log.push(message);
- *       store(log, () => host.deliver(message));
+ *       await store(log);
+ *       host.deliver(message);
  *     },
  *   }));
  */
 export function withStableStorage<Packet extends AnyPacket, Value, Handlers extends Process<Packet>>(
   host: Host<Packet>,
   initialValue: Value,
-  start: (storage: StableStorage<Value>) => Handlers,
+  start: (storage: StableStorage<Value>) => Handlers | Promise<Handlers>,
 ): Handlers {
   if (disksWithStorage.has(host.disk))
     throw new TypeError('`withStableStorage` is called twice in one process: store one object with all the variables');
   disksWithStorage.add(host.disk);
   const initialBytes = encodePlainValue(initialValue);
   const file = new AtomicFile(host);
-  const waiting: (() => void)[] = [];
-  let started: Handlers | undefined;
+  const startup = new Startup<Handlers>(host, 'the function given to `withStableStorage`', `after-${fileName}`);
 
-  file.load((bytes = initialBytes) => {
-    started = start({
-      retrieved: decodePlainValue(bytes) as Value,
-      store: (value, done) => file.replace(encodePlainValue(value), done),
-    });
-    if (typeof started?.crashed === 'function' && !host.assumesDetector)
-      throw new TypeError(`the process ${missingDetector}`);
-    for (const handle of waiting.splice(0)) handle();
-  });
-
-  function forward(name: EventName, values: unknown[]): unknown {
-    if (started === undefined) return void waiting.push(() => forward(name, values));
-    const handler: unknown = Reflect.get(started, name);
-    if (typeof handler === 'function') return handler.apply(started, values);
-    if (optionalEvents.includes(name)) return undefined;
-    throw new TypeError(`the function given to \`withStableStorage\` must return a \`${name}\` handler`);
+  function store(value: Value, done?: () => void): Promise<void> | undefined {
+    const bytes = encodePlainValue(value);
+    return done === undefined ? new Promise((resolve) => file.replace(bytes, resolve)) : void file.replace(bytes, done);
   }
 
-  const names = eventNames.filter((name) => name !== 'crashed' || host.assumesDetector);
-  const handlers = Object.fromEntries(names.map((name) => [name, (...values: unknown[]) => forward(name, values)]));
-  return { state: () => started?.state?.(), failure: () => started?.failure?.(), ...handlers } as Handlers;
+  file.load((bytes = initialBytes) => {
+    const storage = { retrieved: decodePlainValue(bytes) as Value, store: store as StableStorage<Value>['store'] };
+    startup.start(start(storage));
+  });
+  return startup.handlers;
 }
 
 /** A second storage on the same disk would overwrite the file of the first. Copies of a host share their disk. */
 const disksWithStorage = new WeakSet<Disk>();
-
-/** The handlers of processes and peers. */
-const eventNames = ['receive', 'perform', 'broadcast', 'command', 'crashed'] as const;
-type EventName = (typeof eventNames)[number];
-const optionalEvents: readonly EventName[] = ['perform', 'crashed'];
 
 /** The file with the durable value, in one frame. The checker reads it too. */
 export const fileName = 'stable-storage';
@@ -96,7 +82,7 @@ class AtomicFile {
   readonly #host: StorageHost;
   #latest: Uint8Array = new Uint8Array(0);
   /** One entry for each replacement that has not completed. A write is in progress unless the list is empty. */
-  readonly #callbacks: ((() => void) | undefined)[] = [];
+  readonly #callbacks: (() => void)[] = [];
 
   constructor(host: StorageHost) {
     this.#host = host;
@@ -118,7 +104,7 @@ class AtomicFile {
   }
 
   /** All calls during a write share the next write (group commit). */
-  replace(bytes: Uint8Array, done: (() => void) | undefined): void {
+  replace(bytes: Uint8Array, done: () => void): void {
     this.#latest = bytes;
     this.#callbacks.push(done);
     if (this.#callbacks.length === 1) this.#write();
@@ -139,7 +125,7 @@ class AtomicFile {
 
   #complete(count: number): void {
     // The entries stay in the list while they run, so that their own stores share one write.
-    for (const done of this.#callbacks.slice(0, count)) done?.();
+    for (const done of this.#callbacks.slice(0, count)) done();
     this.#callbacks.splice(0, count);
     if (this.#callbacks.length > 0) this.#write();
   }

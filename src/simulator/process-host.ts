@@ -15,6 +15,7 @@ import {
   type Outcome,
   observations,
   type RoomId,
+  withPromises,
 } from '../contract/index.ts';
 import type { RunDigest } from './digest/digest.ts';
 import { hashAppend, hashMessages, hashString } from './digest/value-hash.ts';
@@ -28,7 +29,9 @@ import type { HandlerRunner } from './nodes/handler-runner.ts';
 import type { SimNode } from './nodes/node.ts';
 import { isValidDelivery, type ObservationValidator } from './nodes/observations.ts';
 import { ProcessTimers, type Timers } from './nodes/timers.ts';
-import type { Decision, Decisions } from './random/index.ts';
+import { type Decision, type Decisions, hashText } from './random/index.ts';
+import { RandomSequence } from './runtime/random-sequence.ts';
+import type { Scope, ScopeProcess } from './runtime/scope.ts';
 import { HostMisuse } from './sandbox/guard.ts';
 
 /** The parts of the simulator that all hosts share. */
@@ -54,7 +57,7 @@ export interface SimulatorServices {
  *
  * Its methods are not bound. A protocol or a machine gets it through `viewOfHost`.
  */
-export class ProcessHost implements Host<AnyPacket>, Observer {
+export class ProcessHost implements Host<AnyPacket>, Observer, Scope, ScopeProcess {
   // First the fields that each delivery reads, so that they share a cache line.
   readonly id: NodeId;
   readonly #parts: SimulatorServices;
@@ -72,6 +75,7 @@ export class ProcessHost implements Host<AnyPacket>, Observer {
   #drawIncarnation = 0;
   /** Created on first use: most clients never touch their disk. */
   #disk?: Disk;
+  #sequences?: Map<string, RandomSequence>;
 
   constructor(node: SimNode, parts: SimulatorServices) {
     this.id = node.id;
@@ -89,11 +93,38 @@ export class ProcessHost implements Host<AnyPacket>, Observer {
     return this.#parts.assumesDetector;
   }
 
-  get disk(): Disk {
-    this.#disk ??= this.#node.disk.processDisk(this.#node.incarnation, {
-      check: (call) => this.#check(`disk.${call}`),
-      passCrashPoint: () => this.#passCrashPoint('disk call'),
+  get process(): ScopeProcess {
+    return this;
+  }
+
+  get nodeName(): string {
+    return this.#node.name;
+  }
+
+  get isAlive(): boolean {
+    return this.#node.host === this;
+  }
+
+  /** One keyed decision seeds the sequence, so its n-th number depends on no other node and no other name. */
+  randomSequence(name: string): RandomSequence {
+    this.#sequences ??= new Map();
+    return this.#sequences.getOrInsertComputed(name, () => {
+      const word = this.#parts.decisions.word(this.nextDraw('random', name));
+      return new RandomSequence(word, hashText(`${this.#node.name} ${this.#node.incarnation} ${name}`));
     });
+  }
+
+  addTimer(name: string, delayUs: number, fire: () => void): () => void {
+    return this.#timers.add(name, delayUs, fire);
+  }
+
+  get disk(): Disk {
+    this.#disk ??= withPromises(
+      this.#node.disk.processDisk(this.#node.incarnation, {
+        check: (call) => this.#check(`disk.${call}`),
+        passCrashPoint: () => this.#passCrashPoint('disk call'),
+      }),
+    );
     return this.#disk;
   }
 

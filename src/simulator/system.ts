@@ -106,6 +106,8 @@ export interface SystemTopology extends Topology {
 export type NeededMachines = ReadonlyMap<string, 'own' | 'alone'>;
 
 export interface InstanceOptions {
+  /** Keys the randomness of modules while they load. */
+  readonly seed?: string | undefined;
   readonly mutant?: string | undefined;
   /** No two processes share a variable. This changes a run only if the code is wrong. */
   readonly isolateProcesses?: boolean | undefined;

@@ -1,6 +1,7 @@
 /** The platform of the command and of the library. */
 import { createRequire, syncBuiltinESMExports } from 'node:module';
 import { isAbsolute, posix, relative, resolve, sep } from 'node:path';
+import process from 'node:process';
 import { fileURLToPath } from 'node:url';
 import { promiseHooks } from 'node:v8';
 import { Script } from 'node:vm';

@@ -37,7 +37,7 @@ const ownFolder = pathToFileURL(shippedPath('dist/')).href.replace(/(?:%\w\w|[^\
  */
 const hiddenInPrograms = ['^(?!file:)', `^${ownFolder}(?!protocols/)`];
 /** A protocol runs in the same thread as tutti's dependencies, so those are hidden too. */
-const hiddenInProtocols = [...hiddenInPrograms, '/node_modules/(?:jiti|seedrandom|yaml|zod)/'];
+const hiddenInProtocols = [...hiddenInPrograms, '/node_modules/(?:@swc|seedrandom|yaml|zod)/'];
 
 export class InspectedThread {
   readonly session: WorkerSession;

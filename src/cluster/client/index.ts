@@ -2,6 +2,7 @@
  * `tutti/client`: a chat client for Node and browsers. It runs the protocol's client code, the same as in the
  * simulator. That code retries, fails over to other gateways, and delivers each message once and in order.
  */
+
 import {
   type AnyPacket,
   type Disk,
@@ -11,6 +12,7 @@ import {
   type Outcome,
   type Process,
   type Protocol,
+  whenStarted,
 } from '../../contract/index.ts';
 import { RaftChatClient } from '../../protocols/raft-chat/client/client.ts';
 import { correctRules } from '../../protocols/raft-chat/state/rules.ts';
@@ -262,7 +264,7 @@ const overheadBytes = maxIdBytes + 256;
 function boot(host: Host<AnyPacket>, welcome: Welcome, { protocol, after = {} }: ConnectOptions): Process<AnyPacket> {
   const { id, topology, urls, maxFrameBytes, maxTextBytes } = welcome;
   const ownNode = protocol?.layout(fullTopologyOf(topology))[id - 1];
-  if (ownNode !== undefined) return ownNode.boot(host);
+  if (ownNode !== undefined) return whenStarted(host, ownNode.boot(host));
   const settings = topology.settings as Settings;
   // The requests of one packet must fit into a frame.
   const requestsPerPacket = Math.min(

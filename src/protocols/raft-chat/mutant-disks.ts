@@ -1,5 +1,5 @@
 /** Disk wrappers for mutants: each hides an error, or skips an operation. */
-import type { Disk } from '../../contract/index.ts';
+import { type CallbackDisk, type Disk, withPromises } from '../../contract/index.ts';
 
 /** Reports a failed sync as done. */
 export function ignoresSyncErrors(disk: Disk): Disk {
@@ -8,7 +8,7 @@ export function ignoresSyncErrors(disk: Disk): Disk {
 
 /** Repeats a failed sync until the disk reports success. The first failure has already lost the bytes. */
 export function repeatsSyncs(disk: Disk): Disk {
-  const sync: Disk['sync'] = (file, done) => {
+  const sync: CallbackDisk['sync'] = (file, done) => {
     disk.sync(file, (error) => (error === undefined ? done(undefined, undefined) : sync(file, done)));
   };
   return diskWith(disk, { sync });
@@ -16,14 +16,14 @@ export function repeatsSyncs(disk: Disk): Disk {
 
 /** Reports a failed write as done. */
 export function ignoresWriteErrors(disk: Disk): Disk {
-  const write: Disk['write'] = (file, offset, bytes, done) =>
+  const write: CallbackDisk['write'] = (file, offset, bytes, done) =>
     disk.write(file, offset, bytes, () => done(undefined, undefined));
   return diskWith(disk, { write });
 }
 
 /** Skips a write if the file already has these bytes. They may be in the page cache only. */
 export function skipsEqualWrites(disk: Disk): Disk {
-  const write: Disk['write'] = (file, offset, bytes, done) => {
+  const write: CallbackDisk['write'] = (file, offset, bytes, done) => {
     disk.read(file, offset, bytes.length, (error, found) => {
       const isEqual = error === undefined && bytes.every((byte, nth) => byte === found[nth]);
       if (isEqual) done(undefined, undefined);
@@ -35,7 +35,7 @@ export function skipsEqualWrites(disk: Disk): Disk {
 
 /** Reports an unreadable file as empty. */
 export function readsErrorsAsEmpty(disk: Disk): Disk {
-  const read: Disk['read'] = (file, offset, length, done) =>
+  const read: CallbackDisk['read'] = (file, offset, length, done) =>
     disk.read(file, offset, length, (error, bytes) => done(undefined, error === undefined ? bytes : new Uint8Array(0)));
   return diskWith(disk, { read });
 }
@@ -56,17 +56,6 @@ export function forgetsRenames(disk: Disk): Disk {
   });
 }
 
-function diskWith(disk: Disk, parts: Partial<Disk>): Disk {
-  return {
-    list: (done) => disk.list(done),
-    size: (file, done) => disk.size(file, done),
-    read: (file, offset, length, done) => disk.read(file, offset, length, done),
-    write: (file, offset, bytes, done) => disk.write(file, offset, bytes, done),
-    truncate: (file, size, done) => disk.truncate(file, size, done),
-    sync: (file, done) => disk.sync(file, done),
-    rename: (from, to, done) => disk.rename(from, to, done),
-    remove: (file, done) => disk.remove(file, done),
-    syncDirectory: (done) => disk.syncDirectory(done),
-    ...parts,
-  };
+function diskWith(disk: Disk, parts: Partial<CallbackDisk>): Disk {
+  return withPromises({ ...disk, ...parts });
 }

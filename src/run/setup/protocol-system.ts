@@ -10,15 +10,22 @@ import {
   type Topology,
 } from '../../contract/index.ts';
 import { didYouMean } from '../../scenario/values/wording.ts';
-import type { InstanceOptions, RunCost, SourceFinder, SystemUnderTest } from '../../simulator/index.ts';
+import {
+  type InstanceOptions,
+  type ModuleLoader,
+  type RunCost,
+  runOutsideProcesses,
+  type SourceFinder,
+  type SystemUnderTest,
+} from '../../simulator/index.ts';
 import { callUserCodeOrThrow, SetupError, UserCodeError } from './layout.ts';
 import { initialFilesExample } from './node-disks.ts';
 
 /** The file that a protocol came from. */
 export interface ProtocolOrigin {
   /** Evaluates the protocol's modules again, so that module-level variables do not carry state from run to run. */
-  readonly reloadProtocol?: (() => Protocol) | undefined;
-  /** The calls of banned APIs, such as `Math.random`, that the protocol's module made while it was loaded. */
+  readonly reloadProtocol?: ModuleLoader<Protocol> | undefined;
+  /** The calls of banned APIs, such as `fs.readFileSync`, that the protocol's module made while it was loaded. */
   readonly contractViolations?: readonly ContractViolation[];
   /** Undefined for a protocol that ships with tutti. */
   readonly newSourceFinder?: (() => SourceFinder) | undefined;
@@ -76,12 +83,13 @@ export function protocolSystem(protocol: Protocol, module: ProtocolOrigin = {}):
     },
   });
 
-  function instantiate({ mutant, isolateProcesses, recordsSources }: InstanceOptions): SystemUnderTest {
+  function instantiate({ seed = '', mutant, isolateProcesses, recordsSources }: InstanceOptions): SystemUnderTest {
     if (mutant !== undefined && protocol.mutants?.[mutant] === undefined) {
       throw new Error(`${protocol.name} has no mutant "${mutant}"`);
     }
+    const evaluate = reloadProtocol?.(seed);
     const create = () => {
-      const fresh = reloadProtocol?.() ?? protocol;
+      const fresh = evaluate?.() ?? protocol;
       return mutant === undefined ? fresh : (fresh.mutants?.[mutant]?.apply(fresh) ?? fresh);
     };
     const runsUserCode = mutant !== undefined || reloadProtocol !== undefined;
@@ -158,7 +166,8 @@ function isolated(nodes: readonly NodeSpec[], newInstance: () => Protocol, topol
   return nodes.map((node, index) => ({
     ...node,
     boot: (host) => {
-      const ownNode = newInstance().layout(topology)[index];
+      const instance = runOutsideProcesses(newInstance);
+      const ownNode = runOutsideProcesses(() => instance.layout(topology))[index];
       if (ownNode?.name !== node.name)
         throw new Error(
           `layout() returned different nodes when it was called again: ${ownNode?.name} instead of ${node.name}`,

@@ -62,7 +62,8 @@ export function setUpRun(options: RunOptions, nowUs: () => number): RunSetup {
   const { recordDecisions: record = false, translateAt } = options;
   assertValidCase(given);
   const scenario = scenarioOfRun(options);
-  const system = options.system.code.instantiate({ mutant: options.system.mutant, isolateProcesses, recordsSources });
+  const { code, mutant } = options.system;
+  const system = code.instantiate({ seed: given.seed, mutant, isolateProcesses, recordsSources });
   checkDrawnValues(given, system);
   checkClients(scenario);
   const topology = topologyOf(scenario, system);

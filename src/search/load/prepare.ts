@@ -38,8 +38,8 @@ export interface ChosenProtocol {
   readonly protocolSpecifier: string;
   readonly protocol: Protocol;
   /** Evaluates the protocol's modules again, which resets their variables. */
-  readonly reloadProtocol?: () => Protocol;
-  /** The calls of banned APIs, such as `Date.now`, that the protocol's module made while it was loaded. */
+  readonly reloadProtocol?: (seed: string) => () => Protocol;
+  /** The calls of banned APIs, such as `fs.readFileSync`, that the protocol's module made while it was loaded. */
   readonly contractViolations: readonly ContractViolation[];
   /**
    * A hash of the protocol's code. Undefined for a built-in protocol, and empty if the source code is not available.

@@ -1,64 +1,59 @@
 /**
- * Compiles a user's protocol and its imports to CommonJS, to run in a browser. It uses the same compiler as
- * `load-protocol.ts`, so the browser runs the same code as the simulator. Imports with computed names are not
- * supported.
+ * Compiles a user's protocol and its imports ahead of time, to run in a browser. The browser gets the same code as the
+ * simulator in Node. Imports with computed names are not supported.
  */
 import { isBuiltin } from 'node:module';
-import { dirname, relative, resolve, sep } from 'node:path';
-import { fileURLToPath } from 'node:url';
+import { resolve } from 'node:path';
 import { readText } from '../../base/files/read.ts';
-import { InputError } from '../../scenario/errors.ts';
-import { displayPath } from '../../simulator/sandbox/stack-trace.ts';
-import { jitiOptions, loadCompiler, tuttiModules } from './load-protocol.ts';
+import { itemAt } from '../../base/lists.ts';
+import type { NamedFunction } from '../../simulator/runtime/generated-code.ts';
+import { providedModuleOf } from '../../simulator/runtime/modules.ts';
+import { namedFunctionsIn } from './named-functions.ts';
+import { compileModule } from './protocol-compiler.ts';
+import { isPackageOf, moduleNameOf } from './protocol-files.ts';
+import { findImport, shippedImportOf } from './protocol-imports.ts';
 
 export interface ProtocolModule {
-  /** The module's path, relative to the folder of the protocol's main file. */
-  readonly path: string;
-  /** The compiled code, with the same line numbers as the source. */
+  /** Its path from the folder of the protocol's main file, or from the innermost `node_modules`. */
+  readonly name: string;
+  readonly isPackage: boolean;
   readonly code: string;
-  /** Each imported name, with the index of its module. */
+  readonly mappings: string | undefined;
+  readonly functions: readonly NamedFunction[];
+  /** Each import that has a file, with the index of its module. */
   readonly imports: readonly (readonly [string, number])[];
 }
 
-/**
- * Returns the compiled modules, main file first. @throws InputError if the user's code imports a built-in Node module.
- */
+/** Returns the compiled modules, main file first. */
 export function compileProtocol(protocolFile: string): readonly ProtocolModule[] {
   const files = [resolve(protocolFile)];
   const modules: ProtocolModule[] = [];
   // The loop appends each newly imported file to `files`, and so visits it too.
   for (const file of files) {
-    const path = relative(dirname(protocolFile), file).replaceAll(sep, '/');
-    const { code, importedFiles } = compileModule(file, path);
-    for (const imported of importedFiles.values()) if (!files.includes(imported)) files.push(imported);
-    const imports = Array.from(importedFiles, ([name, imported]) => [name, files.indexOf(imported)] as const);
-    modules.push({ path, code, imports });
+    const { code, mappings, isEsModule } = compileModule(file, readText(file), 'simulation');
+    const imports: [string, number][] = [];
+    for (const [, specifier = ''] of code.matchAll(/\brequire\(["']([^"']+)["']\)/g)) {
+      const imported = fileOfImport(specifier, file, isEsModule);
+      if (imported === undefined) continue;
+      if (!files.includes(imported)) files.push(imported);
+      imports.push([specifier, files.indexOf(imported)]);
+    }
+    const main = itemAt(files, 0);
+    const names = { name: moduleNameOf(file, main), isPackage: isPackageOf(file, main) };
+    modules.push({ ...names, code, mappings, functions: namedFunctionsIn(code), imports });
   }
   return modules;
 }
 
-function compileModule(file: string, path: string) {
-  const source = readText(file);
-  const importedFiles = new Map<string, string>();
-  if (file.endsWith('.json')) return { code: `module.exports = JSON.parse(${JSON.stringify(source)});`, importedFiles };
-  const jiti = loadCompiler().createJiti(file, jitiOptions);
-  const code = jiti.transform({
-    source,
-    filename: `/${path}`,
-    ts: /\.[cm]?ts$/.test(file),
-    babel: { comments: false },
-  });
-  for (const [, name = ''] of code.matchAll(/\brequire\(["']([^"']+)["']\)/g)) {
-    if (Object.hasOwn(tuttiModules, name)) continue;
-    // Packages are exempt, because a package may import a built-in module only to test whether it runs in Node.
-    if (isBuiltin(name) && !path.includes('node_modules/'))
-      throw InputError.of(
-        displayPath(file),
-        `imports ${name}, which a browser lacks`,
-        'remove the import to run the protocol in a browser',
-      );
-    const url = isBuiltin(name) ? undefined : jiti.esmResolve(name, { try: true });
-    if (url?.startsWith('file:')) importedFiles.set(name, fileURLToPath(url));
+/** Undefined for a module that the page provides. A package may also name a missing one, in a comment or a `try`. */
+function fileOfImport(specifier: string, importer: string, isEsModule: boolean): string | undefined {
+  if (providedModuleOf(specifier) !== undefined) return undefined;
+  const shipped = shippedImportOf(specifier, true);
+  if (shipped !== undefined || isBuiltin(specifier)) return shipped;
+  try {
+    const file = findImport(specifier, importer, isEsModule);
+    return /\.(?:[cm]?[jt]s|json)$/.test(file) ? file : undefined;
+  } catch {
+    return undefined;
   }
-  return { code, importedFiles };
 }

@@ -1,6 +1,7 @@
 import { assert, defined } from '../../base/assert.ts';
 import type { ErrorOrigin } from '../../contract/finding-key.ts';
 import type { MessageId, NodeId, NodeSpec, Observer } from '../../contract/index.ts';
+import { whenStarted } from '../../contract/index.ts';
 import { missingDetector } from '../../contract/model.ts';
 import { hashString } from '../digest/value-hash.ts';
 import type { FileSystemModel, UnsyncedLoss } from '../disk/context.ts';
@@ -209,7 +210,8 @@ export class NodeControl {
     const isRestartedServer = node.incarnation > 1 && (spec.role !== 'client' || spec.isPeer === true);
     node.awaitsRecoveryReport = isRestartedServer && this.#services.validator.isAllowed(node.id, 'recoveryEnded');
     this.#runner.run(node, 'boot', '', () => {
-      node.process = spec.boot(viewOfHost(host));
+      const view = viewOfHost(host);
+      node.process = whenStarted(view, spec.boot(view));
       this.hasStates ||= typeof node.process?.state === 'function';
       if (typeof node.process?.crashed === 'function' && !host.assumesDetector)
         guard.contractViolations.push({ check: 'misused', description: missingDetector });

@@ -4,7 +4,7 @@
  * all, so that a shrunk failure lists only the losses that matter.
  */
 
-import type { Disk } from '../../contract/index.ts';
+import type { CallbackDisk } from '../../contract/index.ts';
 import { type LatencyDistribution, latencyDistribution } from '../engine/latency.ts';
 import type { LostData } from '../engine/trace.ts';
 import { type DiskDecision, uniformBelow } from '../random/index.ts';
@@ -80,7 +80,7 @@ export class SimDisk {
   }
 
   /** The disk API for one incarnation. */
-  processDisk(incarnation: number, caller: DiskCaller): Disk {
+  processDisk(incarnation: number, caller: DiskCaller): CallbackDisk {
     return new ProcessDisk(() => this.#flatVolume(), incarnation, caller);
   }
 

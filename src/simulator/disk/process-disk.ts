@@ -5,7 +5,7 @@
  */
 
 import { copyOf } from '../../contract/bytes/index.ts';
-import type { Disk, DiskCallback, DiskError } from '../../contract/index.ts';
+import type { CallbackDisk, DiskCallback, DiskError } from '../../contract/index.ts';
 import type { OperationId } from '../random/index.ts';
 import type { FlatVolume } from './flat-volume.ts';
 import type { DiskOperation, DiskResult } from './operations.ts';
@@ -17,12 +17,12 @@ const noBytes = new Uint8Array(0);
 /** The process that uses the disk. */
 export interface DiskCaller {
   /** Rejects a call from outside the process's own event handlers. */
-  check(call: keyof Disk): void;
+  check(call: keyof CallbackDisk): void;
   /** Whether the process lives to make the call. */
   passCrashPoint(): boolean;
 }
 
-export class ProcessDisk implements Disk {
+export class ProcessDisk implements CallbackDisk {
   readonly #volume: () => FlatVolume;
   readonly #incarnation: number;
   readonly #caller: DiskCaller;

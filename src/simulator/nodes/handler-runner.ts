@@ -1,6 +1,6 @@
 /**
  * Runs the handlers of processes, one at a time. While a handler runs, the guard is on, and only that process may call
- * its host. Afterwards every contract violation is reported, even if the process caught the exception, and a process
+ * its host. The jobs of its promises run as part of the handler. Afterwards every contract violation is reported, even if the process caught the exception, and a process
  * that threw is ended. A program's kernel runs unguarded.
  */
 import { assert } from '../../base/assert.ts';
@@ -8,7 +8,9 @@ import type { AnyPacket, ContractViolation, Host, NodeId, Operation } from '../.
 import { SealError } from '../digest/seal.ts';
 import type { EventLog } from '../engine/event-log.ts';
 import type { EventQueue } from '../engine/event-queue.ts';
-import { BannedCall, guard, HostMisuse, recordContractViolation } from '../sandbox/guard.ts';
+import { dropJobs, runJobs } from '../runtime/jobs.ts';
+import { running } from '../runtime/scope.ts';
+import { BannedCall, guard, HostMisuse, recordContractViolation, withPackage } from '../sandbox/guard.ts';
 import { describeThrown } from '../sandbox/stack-trace.ts';
 import { tabFaults } from '../tab-faults.ts';
 import { CrashPoints, type DueFault } from './crash-points.ts';
@@ -42,15 +44,16 @@ export class HandlerRunner {
     this.#node = node;
     this.#handled = packet;
     this.runningHost = node.host;
+    running.scope = node.host;
     guard.isGuarding = node.machine === undefined;
-    let returned: unknown;
     try {
-      returned = node.process?.receive(from, packet);
+      node.process?.receive(from, packet);
+      if (running.hasJobs) runJobs();
       if (node.machine !== undefined) endMachineEvent(node.machine);
     } catch (thrown) {
       this.#recordThrown(node, thrown);
     }
-    injectCrash(node, this.#endHandler(node, returned));
+    injectCrash(node, this.#endHandler(node));
   }
 
   /** Runs any other handler. Error messages identify it by `what` and `name`: "timer election". */
@@ -63,23 +66,25 @@ export class HandlerRunner {
     this.#handled = what;
     this.#name = name;
     this.runningHost = node.host;
+    running.scope = node.host;
     guard.isGuarding = node.machine === undefined;
-    let returned: unknown;
     try {
-      returned = handler();
+      handler();
+      if (running.hasJobs) runJobs();
       if (node.machine !== undefined) endMachineEvent(node.machine);
     } catch (thrown) {
       this.#recordThrown(node, thrown);
     }
-    return this.#endHandler(node, returned);
+    return this.#endHandler(node);
   }
 
   /** Returns the crash that has become due during the handler. */
-  #endHandler(node: SimNode, returned: unknown): DueFault | undefined {
+  #endHandler(node: SimNode): DueFault | undefined {
     guard.isGuarding = false;
     this.runningHost = undefined;
+    running.scope = undefined;
     const crash = this.crashPoints.hasDueFault ? this.crashPoints.endHandler(node) : undefined;
-    if (returned !== undefined || guard.contractViolations.length > 0) this.#checkReturned(node, returned);
+    if (guard.contractViolations.length > 0) this.#reportContractViolations(node);
     this.#states?.record(node);
     return crash;
   }
@@ -133,6 +138,8 @@ export class HandlerRunner {
     const isRunning = this.runningHost !== undefined;
     guard.isGuarding = false;
     this.runningHost = undefined;
+    running.scope = undefined;
+    dropJobs();
     if (node === undefined || !isRunning) return false;
     this.crashPoints.endHandler(node);
     const description = `does not return from handling ${this.#describeHandled()}; it was ended after ${afterMs} ms`;
@@ -206,6 +213,7 @@ export class HandlerRunner {
 
   #recordThrown(node: SimNode, thrown: unknown): void {
     guard.isGuarding = false;
+    dropJobs();
     if (thrown instanceof OutOfResources) {
       this.#reportContractViolations(node);
       throw new OutOfResources(`${node.name} ${thrown.message}`);
@@ -214,20 +222,7 @@ export class HandlerRunner {
     if (node.machine !== undefined) throw thrown;
     if (thrown instanceof HostMisuse || thrown instanceof BannedCall) return;
     if (thrown instanceof SealError) this.recordContractViolation('impure', thrown.message, thrown);
-    else this.recordContractViolation('threw', `throws ${describeThrown(thrown)}`, thrown);
-  }
-
-  #checkReturned(node: SimNode, returned: unknown): void {
-    if (isThenable(returned)) {
-      const description = `answers ${this.#describeHandled()} with a promise; handlers are synchronous`;
-      // The guard has already recorded the promise. Replace that report, and keep its source location.
-      const begun = guard.contractViolations.findIndex(({ check }) => check === 'asynchronous');
-      const [{ where } = {}] = begun < 0 ? [] : guard.contractViolations.splice(begun, 1);
-      guard.contractViolations.push({ check: 'asynchronous', description, ...(where !== undefined && { where }) });
-      // A later rejection must not end the Node process.
-      returned.then(undefined, () => undefined);
-    }
-    this.#reportContractViolations(node);
+    else this.recordContractViolation('threw', withPackage(`throws ${describeThrown(thrown)}`, thrown), thrown);
   }
 
   #reportContractViolations(node: SimNode): void {
@@ -258,8 +253,4 @@ function endMachineEvent({ kernel, runQueue }: NonNullable<SimNode['machine']>):
   runQueue.drain();
   kernel.endEvent();
   runQueue.scheduleNextTask();
-}
-
-function isThenable(value: unknown): value is PromiseLike<unknown> {
-  return typeof value === 'object' && value !== null && 'then' in value && typeof value.then === 'function';
 }

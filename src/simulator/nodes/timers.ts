@@ -168,11 +168,12 @@ interface TimerOwner {
   readonly clock: NodeClock;
 }
 
-/** The timers of one process, by name. */
+/** The timers of one process. */
 export class ProcessTimers {
   readonly #node: TimerOwner;
   readonly #timers: Timers;
-  readonly #byName = new Map<string, Timer>();
+  /** A timer of `host.setTimer` has its name as its key. One of `setTimeout` is its own key. */
+  readonly #byKey = new Map<string | Timer, Timer>();
   /** How often each timer has expired; part of the ids of decisions about the event order. */
   #dueCounts?: Map<string, number>;
 
@@ -182,41 +183,51 @@ export class ProcessTimers {
   }
 
   has(timer: Timer): boolean {
-    return this.#byName.get(timer.name) === timer;
+    return this.#byKey.get(timer.name) === timer || this.#byKey.has(timer);
   }
 
   set(name: string, delayUs: number, fire: () => void): void {
-    let timer = this.#byName.get(name);
+    let timer = this.#byKey.get(name);
     if (timer === undefined) {
       timer = this.#timers.create(this.#node.id, name);
-      this.#byName.set(name, timer);
+      this.#byKey.set(name, timer);
     }
     this.#timers.arm(timer, this.#node.clock, Math.floor(delayUs), fire);
   }
 
-  clear(name: string): void {
-    const timer = this.#byName.get(name);
+  /** Adds a timer beside all others of its name. Returns a function that cancels it. */
+  add(name: string, delayUs: number, fire: () => void): () => void {
+    const timer = this.#timers.create(this.#node.id, name);
+    this.#byKey.set(timer, timer);
+    this.#timers.arm(timer, this.#node.clock, delayUs, fire);
+    // Node fires its timers in order, so they take no part in the shuffle of one microsecond.
+    timer.deferrals = 0;
+    return this.clear.bind(this, timer);
+  }
+
+  clear(key: string | Timer): void {
+    const timer = this.#byKey.get(key);
     if (timer === undefined) return;
     timer.isArmed = false;
     this.release(timer);
   }
 
   clearAll(): void {
-    for (const timer of this.#byName.values()) {
+    for (const timer of this.#byKey.values()) {
       timer.isArmed = false;
       this.#timers.release(timer);
     }
-    this.#byName.clear();
+    this.#byKey.clear();
   }
 
   /** Moves the deadlines after the rate of the node's monotonic clock has changed. */
   reschedule(): void {
-    for (const timer of this.#byName.values()) if (timer.isArmed) this.#timers.reschedule(timer, this.#node.clock);
+    for (const timer of this.#byKey.values()) if (timer.isArmed) this.#timers.reschedule(timer, this.#node.clock);
   }
 
   /** Forgets a timer that is neither armed nor queued. */
   release(timer: Timer): void {
-    if (this.#timers.release(timer) && this.#byName.get(timer.name) === timer) this.#byName.delete(timer.name);
+    if (this.#timers.release(timer)) this.#byKey.delete(this.#byKey.get(timer.name) === timer ? timer.name : timer);
   }
 
   /** Whether a due timer moves behind the other events of its microsecond. If so, it is queued again. */

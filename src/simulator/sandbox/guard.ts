@@ -1,15 +1,10 @@
 /**
- * The guard stops protocol code from calling sources of nondeterminism: the time of day, randomness, timers, promises,
- * files, sockets, the locale. Each banned function is replaced once by a trap, which checks a flag and records a
- * contract violation. Calls by Node itself, module loaders and test runners pass. Left out: calls through a reference
- * that was taken before the traps were installed.
+ * The guard is on while protocol code runs. That code then gets simulated clocks, timers and promises, and must not call
+ * what tutti cannot simulate. This file has the flag, and records the contract violations.
  */
 
-import { platform } from '../../base/platform/index.ts';
 import type { ContractViolation } from '../../contract/index.ts';
-import { callOrigin, callSite, describeThrown, isCalledByUser } from './stack-trace.ts';
-
-type Callable = (...args: readonly unknown[]) => unknown;
+import { callOrigin, callSite, describeThrown, isCalledByUser, packageOfCall } from './stack-trace.ts';
 
 /** A plain object, because the simulator writes to it twice per handler. */
 export interface Guard {
@@ -39,21 +34,8 @@ export class HostMisuse extends Error {
 /** Bounds the memory for code that catches the error in a loop. */
 const maxContractViolations = 100;
 
-/** Traps by original function, so that a function with two names has one trap. */
-const traps = new Map<Callable, Callable>();
-let isInstalled = false;
-
-/** Installs the traps, once. */
-export function installNondeterminismGuard(): void {
-  if (isInstalled) return;
-  isInstalled = true;
-  const owners = bans.map((ban) => ownerOf(ban.owner));
-  for (const [index, ban] of bans.entries()) {
-    const owner = owners[index];
-    if (owner) trapAll(owner, ban);
-  }
-  platform.modules?.syncExports();
-}
+export const programAdvice = 'or start this code as a program, with `run:`';
+export const ioAdvice = `packets and files must go through the host, so use that, ${programAdvice}`;
 
 /** Runs user code other than a handler with the guard on. */
 export function runGuarded<Result>(callback: () => Result): Result {
@@ -76,96 +58,56 @@ export function runUnguarded<Result>(callback: () => Result): Result {
   }
 }
 
-/** The object at a property path; undefined if this platform has none. */
-function ownerOf(path: string): object | undefined {
-  const [first, ...rest] = path.split('.') as [string, ...string[]];
-  let found: unknown = globalThis;
-  if (first.startsWith('node:')) found = platform.modules?.load(first);
-  else if (first !== '') rest.unshift(first);
-  for (const name of rest) found = (found as Readonly<Record<string, unknown>> | undefined)?.[name];
-  return found as object | undefined;
+type AnyFunction = (...values: never[]) => unknown;
+
+/** Records a contract violation at the call that runs now, and returns the error to throw into that call. */
+export function refuseCall(
+  check: ContractViolation['check'],
+  phrase: string,
+  advice: string,
+  site = errorBelow(refuseCall),
+): BannedCall {
+  runUnguarded(() => recordContractViolation(check, `${withPackage(phrase, site)}; ${advice}`, site));
+  return new BannedCall(`protocol code ${phrase}; ${advice}`);
 }
 
-function trapAll(owner: object, ban: Ban): void {
-  const path = ban.owner.replace('node:', '').replace('.__proto__', '');
-  const prefix = path === '' ? '' : `${path}.`;
-  const names = ban.calls === 'all' ? Object.getOwnPropertyNames(owner) : ban.calls;
-  for (const name of names) {
-    if (name !== 'constructor') trapFunction(owner, name, (original) => callTrap(original, `${prefix}${name}`, ban));
-  }
-  for (const name of ban.reads ?? []) trapProperty(owner, name, `reads ${prefix}${name}`, ban);
+/** Throws if user code has called `entry`, and not Node, tutti or a test runner. */
+export function refuseUsersCall(phrase: string, advice: string, entry: AnyFunction): void {
+  const site = errorBelow(entry);
+  if (runUnguarded(() => isCalledByUser(site))) throw refuseCall('banned', phrase, advice, site);
 }
 
-/** Replaces a property by an accessor that checks the guard. */
-function trapProperty(owner: object, name: string, phrase: string, ban: Ban): void {
-  const descriptor = Object.getOwnPropertyDescriptor(owner, name);
-  if (!descriptor?.configurable) return;
-  const { value, get = () => value, set, enumerable = false } = descriptor;
-  const trapped = { get: readTrap(get, phrase, ban), enumerable, configurable: true };
-  Object.defineProperty(owner, name, set === undefined ? trapped : { ...trapped, set });
+/** Throws unless a package makes the call that runs now. */
+export function refuseOwnCall(phrase: string, advice: string): void {
+  const site = errorBelow(refuseOwnCall);
+  if (runUnguarded(() => packageOfCall(site)) === undefined) throw refuseCall('banned', phrase, advice, site);
 }
 
-/** Replaces a function, or the function that a lazy getter returns. */
-function trapFunction(owner: object, name: string, trap: (original: Callable) => Callable): void {
-  const descriptor = Object.getOwnPropertyDescriptor(owner, name);
-  if (!descriptor) return;
-  const { value, get } = descriptor;
-  if (typeof value === 'function' && (descriptor.writable || descriptor.configurable)) {
-    Object.defineProperty(owner, name, { ...descriptor, value: trap(value) });
-  } else if (get && descriptor.configurable) {
-    const trapped = function (this: unknown) {
-      const got: unknown = Reflect.apply(get, this, []);
-      if (typeof got !== 'function') return got;
-      // Some getters replace themselves by a plain property at the first read.
-      if (Object.getOwnPropertyDescriptor(owner, name)?.value === got) trapFunction(owner, name, trap);
-      return trap(got as Callable);
-    };
-    Object.defineProperty(owner, name, { ...descriptor, get: trapped });
-  }
+/** Locations prefer the user's own files, so the phrase names the package in which the error was created. */
+export function withPackage(phrase: string, error: unknown): string {
+  const name = packageOfCall(error);
+  return name === undefined ? phrase : `${phrase} in the package ${name}`;
 }
 
-/** A proxy keeps statics, prototype, `instanceof`, `extends` and promisified forms intact. */
-function callTrap(original: Callable, name: string, ban: Ban): Callable {
-  const known = traps.get(original);
-  if (known) return known;
-  const { allows } = ban;
-  const handler: ProxyHandler<Callable> = {
-    apply(target, self, args: unknown[]) {
-      if (guard.isGuarding && !allows?.(args, false)) rejectCall(`calls ${name}()`, ban, handler.apply as Callable);
-      return Reflect.apply(target, self, args);
-    },
-    construct(target, args: unknown[], newTarget) {
-      if (guard.isGuarding && !allows?.(args, true))
-        rejectCall(`calls new ${name}()`, ban, handler.construct as Callable);
-      return Reflect.construct(target, args, newTarget);
-    },
-  };
-  const trap = new Proxy(original, handler);
-  traps.set(original, trap);
-  traps.set(trap, trap);
-  // Otherwise `new Date(0).constructor` would bypass the trap.
-  const { prototype } = original as { prototype?: { constructor: unknown } };
-  if (prototype && Object.getOwnPropertyDescriptor(prototype, 'constructor')?.writable) prototype.constructor = trap;
-  return trap;
+/** The places at which Node has created real promises for protocol code. */
+const promiseSites = new WeakMap<object, Error>();
+
+const realPromiseAdvice = `tutti cannot schedule it, so use a synchronous function, ${programAdvice}`;
+
+/** A function of Node may use real promises as long as the protocol does not wait for one. */
+export function onRealPromise(promise: Promise<unknown>, hook: AnyFunction): void {
+  const site = errorBelow(hook);
+  // A rejection would end the Node process later.
+  runUnguarded(() => promise.then(undefined, () => undefined));
+  if (!runUnguarded(() => isCalledByUser(site))) return void promiseSites.set(promise, site);
+  const advice = 'tutti simulates only the `async` functions that it compiles, so give it the path of the protocol';
+  if (!guard.contractViolations.some(({ check }) => check === 'asynchronous'))
+    refuseCall('asynchronous', 'begins a real promise', advice, site);
 }
 
-function readTrap(get: () => unknown, phrase: string, ban: Ban): () => unknown {
-  return function trapped(this: unknown) {
-    if (guard.isGuarding) rejectCall(phrase, ban, trapped);
-    return Reflect.apply(get, this, []);
-  };
-}
-
-/** Records the contract violation and throws, if user code called `trap`. */
-function rejectCall(phrase: string, ban: Ban, trap: Callable): void {
-  const error = runUnguarded(() => {
-    const banned = new BannedCall(`protocol code ${phrase}; ${ban.advice}`);
-    captureCaller(banned, trap);
-    if (!isCalledByUser(banned, ban.throughNode)) return undefined;
-    recordContractViolation('banned', phrase, banned);
-    return banned;
-  });
-  if (error) throw error;
+export function refuseRealPromise(promise: Promise<unknown>): never {
+  if (guard.contractViolations.some(({ check }) => check === 'asynchronous')) throw new BannedCall();
+  throw refuseCall('asynchronous', 'waits for a real promise', realPromiseAdvice, promiseSites.get(promise));
 }
 
 /** Records a violation of the rule `check`, with the location in user code where the error was created. */
@@ -173,9 +115,9 @@ export function recordContractViolation(
   check: ContractViolation['check'],
   description: string,
   error: unknown,
-  origin = callOrigin(error),
+  origin = runUnguarded(() => callOrigin(error)),
 ): void {
-  const where = callSite(error);
+  const where = runUnguarded(() => callSite(error));
   const known = guard.contractViolations.some(
     (violation) => violation.description === description && violation.where === where,
   );
@@ -190,276 +132,15 @@ export function recordContractViolation(
   });
 }
 
-/** Sets the error's stack to begin at the caller of `trap`, whatever `Error.stackTraceLimit` is. */
-export function captureCaller(error: Error, trap: Callable): void {
+/** An error whose stack begins at the caller of `callee`, whatever `Error.stackTraceLimit` is. */
+function errorBelow(callee: AnyFunction): Error {
+  const error = new Error();
   const limit = Error.stackTraceLimit;
   Error.stackTraceLimit = 30;
   try {
-    Error.captureStackTrace(error, trap);
+    Error.captureStackTrace(error, callee);
+    return error;
   } finally {
     Error.stackTraceLimit = limit;
   }
 }
-
-/**
- * Whether `Date` gives the same result for these arguments everywhere: they are a number, or a text with a
- * time zone. Without arguments the result is the time of day. Without a zone it depends on the machine.
- */
-function isPureDate(args: readonly unknown[], isNew: boolean): boolean {
-  if (!isNew || args.length !== 1) return false;
-  const instant = args[0];
-  if (typeof instant === 'string') return isPureDateText(instant);
-  return typeof instant !== 'object' || Object.prototype.toString.call(instant) === '[object Date]';
-}
-
-/**
- * ISO dates without a time mean UTC. Every other text needs a zone. An offset follows a time: `01-02-2020` has none.
- */
-function isPureDateText(text: unknown): boolean {
-  return (
-    typeof text === 'string' &&
-    (/^[+-]?\d{4,6}(?:-\d\d){0,2}$/.test(text) || /(?:Z|GMT|UTC|(?:GMT|UTC|:[\d.]+) ?[+-]\d\d:?\d\d)$/.test(text))
-  );
-}
-
-/** Whether a `File` is given `lastModified`, which is the time of day otherwise. */
-function isDatedFile([, , options]: readonly unknown[]): boolean {
-  return typeof (options as { lastModified?: unknown } | undefined)?.lastModified === 'number';
-}
-
-/**
- * Banned calls of one object. Bans cover every source of nondeterminism, and all I/O that bypasses the host. Left out:
- * constants of the process and the machine (`process.env`, `process.platform`), which most packages read when they
- * load; the text of stack traces; and the transcendental functions of `Math`, which differ between engines. tutti finds
- * other differences by running a seed twice.
- */
-interface Ban {
-  /**
-   * The path to the object from the globals (the empty path) or from a module of Node
-   * (`node:timers/promises.scheduler`). Ignored if the platform, such as a browser, has no such object.
-   */
-  readonly owner: string;
-  /** Names of functions and classes, or `all`. */
-  readonly calls: readonly string[] | 'all';
-  /** Properties that must not be read. */
-  readonly reads?: readonly string[];
-  /** Ends the sentence "protocol code calls X;". */
-  readonly advice: string;
-  /** Whether a call with these arguments is harmless. */
-  readonly allows?: (args: readonly unknown[], isNew: boolean) => boolean;
-  /** Also banned when user code calls it through a function of Node. */
-  readonly throughNode?: true;
-}
-
-const clockAdvice = 'use host.wallClockUs() or host.monotonicUs()';
-const randomAdvice = 'use host.random(name)';
-const asyncAdvice = 'handlers are synchronous: use host.setTimer';
-const ioAdvice = 'all I/O must go through the host';
-const machineAdvice = 'the result depends on the machine, so the run cannot be replayed';
-const localeAdvice = 'the result depends on the locale or time zone, so the run cannot be replayed';
-const garbageAdvice = 'garbage collection is not deterministic';
-
-const activityAdvice = 'the result depends on other activity in this process, so the run cannot be replayed';
-
-const webCryptoRandom = ['getRandomValues', 'randomUUID', 'randomUUIDv7'];
-
-const clockBans: readonly Ban[] = [
-  { owner: '', calls: ['Date'], advice: clockAdvice, allows: isPureDate },
-  { owner: 'Date', calls: ['now'], advice: clockAdvice },
-  { owner: 'Temporal.Now', calls: 'all', advice: clockAdvice },
-  { owner: 'performance.__proto__', calls: 'all', reads: ['nodeTiming', 'timeOrigin'], advice: clockAdvice },
-  { owner: 'node:perf_hooks', calls: 'all', advice: clockAdvice },
-  { owner: '', calls: ['PerformanceMark', 'PerformanceMeasure', 'PerformanceObserver'], advice: clockAdvice },
-  { owner: 'Event.prototype', calls: [], reads: ['timeStamp'], advice: clockAdvice },
-  { owner: '', calls: ['File'], advice: clockAdvice, allows: isDatedFile },
-  { owner: 'node:buffer', calls: ['File'], advice: clockAdvice, allows: isDatedFile },
-  { owner: 'process', calls: ['hrtime', 'uptime'], advice: clockAdvice },
-  { owner: 'process.hrtime', calls: ['bigint'], advice: clockAdvice },
-];
-
-const randomBans: readonly Ban[] = [
-  { owner: 'Math', calls: ['random'], advice: randomAdvice },
-  { owner: 'URL', calls: ['createObjectURL'], advice: randomAdvice },
-  { owner: 'crypto.__proto__', calls: webCryptoRandom, advice: randomAdvice, throughNode: true },
-  {
-    owner: 'node:crypto',
-    calls: [
-      'createDiffieHellman',
-      'createECDH',
-      'encapsulate',
-      'generateKeyPairSync',
-      'generateKeySync',
-      'generatePrimeSync',
-      'prng',
-      'pseudoRandomBytes',
-      'publicEncrypt',
-      'randomBytes',
-      'randomFillSync',
-      'randomInt',
-      'randomUUID',
-      'randomUUIDv7',
-      'rng',
-    ],
-    advice: randomAdvice,
-  },
-];
-
-const asyncBans: readonly Ban[] = [
-  {
-    owner: '',
-    calls: [
-      'setTimeout',
-      'setInterval',
-      'setImmediate',
-      'clearTimeout',
-      'clearInterval',
-      'clearImmediate',
-      'queueMicrotask',
-    ],
-    advice: asyncAdvice,
-  },
-  { owner: 'node:timers', calls: 'all', advice: asyncAdvice },
-  { owner: 'node:timers/promises', calls: 'all', advice: asyncAdvice },
-  { owner: 'node:timers/promises.scheduler', calls: 'all', advice: asyncAdvice },
-  { owner: 'node:timers/promises.scheduler.__proto__', calls: ['wait', 'yield'], advice: asyncAdvice },
-  { owner: 'process', calls: ['nextTick'], advice: asyncAdvice },
-  { owner: 'Promise', calls: ['all', 'allSettled', 'any', 'race'], advice: asyncAdvice },
-  { owner: 'Promise.prototype', calls: ['then', 'catch', 'finally'], advice: asyncAdvice },
-  { owner: 'Array', calls: ['fromAsync'], advice: asyncAdvice },
-  { owner: 'AbortSignal', calls: ['timeout'], advice: asyncAdvice },
-  {
-    owner: 'WebAssembly',
-    calls: ['compile', 'compileStreaming', 'instantiate', 'instantiateStreaming'],
-    advice: asyncAdvice,
-  },
-  { owner: 'Atomics', calls: ['wait', 'waitAsync'], advice: asyncAdvice },
-  { owner: 'crypto.subtle.__proto__', calls: 'all', advice: asyncAdvice },
-  {
-    owner: 'node:crypto',
-    calls: ['checkPrime', 'generateKey', 'generateKeyPair', 'generatePrime', 'hkdf', 'pbkdf2', 'randomFill', 'scrypt'],
-    advice: asyncAdvice,
-  },
-];
-
-const localeBans: readonly Ban[] = [
-  { owner: 'Intl', calls: 'all', advice: localeAdvice },
-  { owner: 'Date', calls: ['parse'], advice: localeAdvice, allows: ([text]) => isPureDateText(text) },
-  {
-    owner: 'Date.prototype',
-    calls: [
-      'getDate',
-      'getDay',
-      'getFullYear',
-      'getHours',
-      'getMilliseconds',
-      'getMinutes',
-      'getMonth',
-      'getSeconds',
-      'getTimezoneOffset',
-      'getYear',
-      'setDate',
-      'setFullYear',
-      'setHours',
-      'setMilliseconds',
-      'setMinutes',
-      'setMonth',
-      'setSeconds',
-      'setYear',
-      'toDateString',
-      'toLocaleDateString',
-      'toLocaleString',
-      'toLocaleTimeString',
-      'toString',
-      'toTimeString',
-    ],
-    advice: localeAdvice,
-  },
-  {
-    owner: 'String.prototype',
-    calls: ['localeCompare', 'toLocaleLowerCase', 'toLocaleUpperCase'],
-    advice: localeAdvice,
-  },
-  ...['Number.prototype', 'BigInt.prototype', 'Array.prototype', 'Uint8Array.prototype.__proto__'].map(
-    (owner): Ban => ({ owner, calls: ['toLocaleString'], advice: localeAdvice }),
-  ),
-];
-
-const machineBans: readonly Ban[] = [
-  { owner: '', calls: ['WeakRef', 'FinalizationRegistry'], advice: garbageAdvice },
-  { owner: 'WeakRef.prototype', calls: ['deref'], advice: garbageAdvice },
-  {
-    owner: 'process',
-    calls: ['memoryUsage', 'cpuUsage', 'threadCpuUsage', 'resourceUsage', 'availableMemory', 'constrainedMemory'],
-    reads: ['pid', 'ppid'],
-    advice: machineAdvice,
-  },
-  { owner: 'process.memoryUsage', calls: ['rss'], advice: machineAdvice },
-  { owner: 'process.report', calls: 'all', advice: machineAdvice },
-  {
-    owner: 'navigator.__proto__',
-    calls: [],
-    reads: ['hardwareConcurrency', 'language', 'languages', 'platform', 'userAgent'],
-    advice: machineAdvice,
-  },
-  { owner: 'node:os', calls: 'all', advice: machineAdvice },
-  {
-    owner: 'node:v8',
-    calls: [
-      'getCppHeapStatistics',
-      'getHeapCodeStatistics',
-      'getHeapSnapshot',
-      'getHeapSpaceStatistics',
-      'getHeapStatistics',
-      'queryObjects',
-      'writeHeapSnapshot',
-      'GCProfiler',
-    ],
-    advice: machineAdvice,
-  },
-  {
-    owner: 'process',
-    calls: ['getActiveResourcesInfo', '_getActiveHandles', '_getActiveRequests'],
-    advice: activityAdvice,
-  },
-  {
-    owner: 'node:async_hooks',
-    calls: ['createHook', 'executionAsyncId', 'executionAsyncResource', 'triggerAsyncId'],
-    advice: activityAdvice,
-  },
-  { owner: 'node:async_hooks.AsyncResource.prototype', calls: ['asyncId', 'triggerAsyncId'], advice: activityAdvice },
-];
-
-const ioBans: readonly Ban[] = [
-  {
-    owner: '',
-    calls: ['fetch', 'WebSocket', 'EventSource', 'BroadcastChannel', 'MessageChannel'],
-    advice: ioAdvice,
-  },
-  {
-    owner: 'process',
-    calls: ['abort', 'chdir', 'execve', 'exit', 'kill', 'loadEnvFile', 'reallyExit', 'send'],
-    advice: ioAdvice,
-  },
-  ...[
-    'fs',
-    'fs/promises',
-    'fs.realpath',
-    'fs.realpathSync',
-    'net',
-    'dgram',
-    'http',
-    'http2',
-    'https',
-    'tls',
-    'dns',
-    'dns/promises',
-    'dns.Resolver.prototype',
-    'child_process',
-    'cluster',
-    'worker_threads',
-    'vm',
-  ].map((name): Ban => ({ owner: `node:${name}`, calls: 'all', advice: ioAdvice })),
-];
-
-/** If several bans cover a function, the first one gives the error message. */
-const bans: readonly Ban[] = [...clockBans, ...randomBans, ...asyncBans, ...localeBans, ...machineBans, ...ioBans];

@@ -16,28 +16,33 @@ interface Frame {
   readonly functionName?: string | undefined;
 }
 
-/** The position in the source for a generated position, if there is one. Lines and columns count from 1. */
-export type PositionTranslator = (line: number, column: number) => { line: number; column: number } | undefined;
+/** A file whose running code was generated from its source. Lines and columns are those of that code, and count from 1. */
+export interface GeneratedCode {
+  /** The position in the source, if there is one. */
+  toSource(line: number, column: number): { line: number; column: number } | undefined;
+  /** The name of the innermost function that has one. */
+  functionAt(line: number, column: number): string | undefined;
+}
 
 /** Thrown values are printed inside a sentence. */
 const maxCharacters = 200;
 
 const { isAbsolute, ofFrame: pathOf, relative, separator } = platform.paths;
 const packageRoot = withForwardSlashes(platform.paths.packageRoot);
-const toolPaths = /\/node_modules\/(?:jiti|vite|vitest|@vitest)\//;
+const toolPaths = /\/node_modules\/(?:vite|vitest|@vitest|@swc)\//;
 
-const translations = new Map<string, PositionTranslator>();
+const generatedFiles = new Map<string, GeneratedCode>();
 
-/** Translates positions in `file`, an absolute path, whose running code was generated from its source. */
-export function translatePositions(file: string, toSource: PositionTranslator): void {
-  translations.set(file, toSource);
+/** `file` is an absolute path. */
+export function registerGeneratedCode(file: string, code: GeneratedCode): void {
+  generatedFiles.set(file, code);
 }
 
 /** The first location in user code on an error's stack. The user's own files are preferred to packages. */
 export function callLocation(error: unknown): Frame | undefined {
   const frame = firstUserFrame(parseStack(error));
   if (frame === undefined) return undefined;
-  const { line, column } = translations.get(frame.file)?.(frame.line, frame.column) ?? frame;
+  const { line, column } = generatedFiles.get(frame.file)?.toSource(frame.line, frame.column) ?? frame;
   return { file: displayPath(frame.file), line, column };
 }
 
@@ -45,8 +50,8 @@ export function callLocation(error: unknown): Frame | undefined {
 export function projectLocation(error: unknown, skipped = 0): Frame | undefined {
   const frame = parseStack(error).filter(({ file }) => ownerOfCode(file) === 'project')[skipped];
   if (frame === undefined) return undefined;
-  const translate = translations.get(frame.file);
-  const position = translate === undefined ? frame : translate(frame.line, frame.column);
+  const generated = generatedFiles.get(frame.file);
+  const position = generated === undefined ? frame : generated.toSource(frame.line, frame.column);
   return position && { ...position, file: frame.file };
 }
 
@@ -77,14 +82,83 @@ export function errorOriginOf({ file, functionName = '' }: Pick<Frame, 'file' | 
   return { ...(name !== undefined && { function: name }), file: withForwardSlashes(file).replace(/.*\//s, '') };
 }
 
-/**
- * Whether the topmost frame of an error's stack is user code, or the stack is empty. `throughNode` skips
- * frames of Node.
- */
-export function isCalledByUser(error: unknown, throughNode = false): boolean {
-  const frames = parseStack(error);
-  const caller = throughNode ? frames.find((frame) => !frame.file.startsWith('node:')) : frames[0];
+/** Whether the topmost frame of an error's stack is user code, or the stack is empty. */
+export function isCalledByUser(error: unknown): boolean {
+  const [caller] = parseStack(error);
   return caller === undefined || isUserFrame(caller);
+}
+
+/** The package in which an error was created, if that is not the user's own code. */
+export function packageOfCall(error: unknown): string | undefined {
+  const frame = parseStack(error).find(isUserFrame);
+  return frame && packageOf(frame);
+}
+
+function packageOf({ file }: Frame): string | undefined {
+  if (ownerOfCode(file) !== 'other') return undefined;
+  return /.*\/node_modules\/((?:@[^/]+\/)?[^/]+)/.exec(withForwardSlashes(file))?.[1];
+}
+
+/** Reaches from a timer through a promise and two `async` functions. A deeper stack would slow each timer. */
+const namedFrameCount = 12;
+
+/** By the position in the running code. The empty name stands for tutti's own code. */
+const functionNames = new Map<string, Map<number, string>>();
+
+/** The names of the innermost functions of user code that have called `callee`, without repetitions. */
+export function functionsOnStack(callee: (...values: never[]) => unknown, maxCount: number): string[] {
+  const names: string[] = [];
+  for (const site of callSitesBelow(callee)) {
+    const known = functionNames.getOrInsertComputed(site.getFileName() ?? '', () => new Map());
+    const name = known.getOrInsertComputed(site.getPosition(), () => functionNameOf(site));
+    if (name !== '' && name !== names.at(-1) && names.push(name) === maxCount) break;
+  }
+  return names;
+}
+
+type CallSite = Pick<
+  NodeJS.CallSite,
+  'getFileName' | 'getPosition' | 'getLineNumber' | 'getColumnNumber' | 'getFunctionName'
+>;
+
+function functionNameOf(site: CallSite): string {
+  const frame = {
+    file: pathOf(site.getFileName() ?? ''),
+    line: site.getLineNumber() ?? 0,
+    column: site.getColumnNumber() ?? 0,
+  };
+  if (!isUserFrame(frame)) return '';
+  const generated = generatedFiles.get(frame.file);
+  const name = generated === undefined ? site.getFunctionName() : generated.functionAt(frame.line, frame.column);
+  return /[\w$]+$/.exec(name ?? '')?.[0] ?? '';
+}
+
+/** V8 gives objects, which is far cheaper than text. */
+function callSitesBelow(callee: (...values: never[]) => unknown): readonly CallSite[] {
+  const { stackTraceLimit, prepareStackTrace } = Error;
+  const holder: { stack?: string | readonly NodeJS.CallSite[] } = {};
+  Error.stackTraceLimit = namedFrameCount;
+  Error.prepareStackTrace = (_error, sites) => sites;
+  try {
+    Error.captureStackTrace(holder, callee);
+    const { stack = [] } = holder;
+    return typeof stack === 'string' ? callSitesOfText(stack) : stack;
+  } finally {
+    Error.stackTraceLimit = stackTraceLimit;
+    Error.prepareStackTrace = prepareStackTrace;
+  }
+}
+
+/** Firefox and Safari write `name@url:line:column`. */
+function callSitesOfText(stack: string): readonly CallSite[] {
+  const matches = stack.matchAll(/^(.*?)@(.*):(\d+):(\d+)$/gm).take(namedFrameCount);
+  return Array.from(matches, ([, name = '', file = '', line, column]) => ({
+    getFileName: () => file,
+    getPosition: () => Number(line) * 2 ** 24 + Number(column),
+    getLineNumber: () => Number(line),
+    getColumnNumber: () => Number(column),
+    getFunctionName: () => name,
+  }));
 }
 
 /** A path for messages: relative if it is inside the working directory, with forward slashes. */
@@ -165,11 +239,19 @@ function parseStack(error: unknown): Frame[] {
       column: (syntaxError[3] as string).length + 1,
     });
   }
-  for (const line of text.split('\n')) {
+  const lines = text.split('\n');
+  for (const [index, line] of lines.entries()) {
     const frame = parseFrame(line);
-    if (frame) frames.push(frame);
+    const isGenerator = /^\s+at Generator\.\w+ \(<anonymous>\)/.test(lines[index + 1] ?? '');
+    if (frame) frames.push(isGenerator ? withNameOfSource(frame) : frame);
   }
   return frames;
+}
+
+/** The compiler turns the body of an `async` function into a generator without a name. */
+function withNameOfSource(frame: Frame): Frame {
+  const name = generatedFiles.get(frame.file)?.functionAt(frame.line, frame.column);
+  return name === undefined ? frame : { ...frame, functionName: name };
 }
 
 function parseFrame(line: string): Frame | undefined {

@@ -8,8 +8,7 @@
 import { defined } from '../../base/assert.ts';
 import { platform } from '../../base/platform/index.ts';
 import { debugHooks } from './debug-hooks.ts';
-import { captureCaller, guard, recordContractViolation, runUnguarded } from './guard.ts';
-import { isCalledByUser } from './stack-trace.ts';
+import { guard, onRealPromise } from './guard.ts';
 
 /** Ends `watchPromises` for the running batch. */
 let stopWatchingPromises: (() => void) | undefined;
@@ -166,17 +165,9 @@ function endBatch(): void {
 }
 
 /**
- * Reports promises that protocol code creates by `async`, `await` or `new Promise`, which no replaced function can
- * detect. V8 calls the hook at creation, so the report names the right handler. Rejections are handled, because they
- * would end the Node process later. Watching a batch costs about ten microseconds.
+ * No replaced function can detect a native `async` function. V8 calls this hook when it creates a promise, so the report
+ * names the right handler. Watching a batch costs about ten microseconds.
  */
 function onPromise(promise: unknown): void {
-  if (!guard.isGuarding) return;
-  runUnguarded(() => {
-    const creationSite = new Error('a promise begins');
-    captureCaller(creationSite, onPromise);
-    if (!isCalledByUser(creationSite)) return;
-    recordContractViolation('asynchronous', 'begins a promise; handlers are synchronous', creationSite);
-    (promise as PromiseLike<unknown>).then(undefined, () => undefined);
-  });
+  if (guard.isGuarding) onRealPromise(promise as Promise<unknown>, onPromise);
 }

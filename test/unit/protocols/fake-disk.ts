@@ -1,12 +1,12 @@
 /** A disk in memory whose acts complete when the test says so, in order, and fail where it says so. */
-import type { Disk, DiskCallback, DiskError } from '../../../src/contract/index.ts';
+import type { CallbackDisk, DiskCallback, DiskError } from '../../../src/contract/index.ts';
 
 interface Pending {
   readonly what: string;
   readonly run: () => void;
 }
 
-export class FakeDisk implements Disk {
+export class FakeDisk implements CallbackDisk {
   readonly files = new Map<string, Uint8Array>();
   /** `sync log-000001` and the like, in order of asking. */
   readonly asked: string[] = [];

@@ -2,7 +2,7 @@
  * A world around one disk: a clock, decisions taken by hand (plain where none is), and a reader
  * that rebuilds the durable files from what it is told, and refuses to be told nonsense.
  */
-import type { Disk, DiskCallback, DiskError } from '../../../src/contract/index.ts';
+import type { CallbackDisk, DiskCallback, DiskError } from '../../../src/contract/index.ts';
 import type { DiskCompletion, DiskContext } from '../../../src/simulator/disk/context.ts';
 import { SimDisk } from '../../../src/simulator/disk/disk.ts';
 import { type DiskFaults, noFaults } from '../../../src/simulator/disk/operations.ts';
@@ -41,7 +41,7 @@ export class FakeDiskContext {
   }
 
   /** The disk of the incarnation that lives. */
-  get port(): Disk {
+  get port(): CallbackDisk {
     return this.disk.processDisk(this.incarnation, { check: () => undefined, passCrashPoint: () => true });
   }
 
@@ -124,7 +124,7 @@ export class FakeDiskContext {
   }
 
   /** Issues, runs until nothing is in flight, and gives the answer. */
-  ask<Value>(issue: (disk: Disk, done: DiskCallback<Value>) => void): { error: DiskError | undefined; value: Value } {
+  ask<Value>(issue: (disk: CallbackDisk, done: DiskCallback<Value>) => void): { error: DiskError | undefined; value: Value } {
     let answer: { error: DiskError | undefined; value: Value } | undefined;
     issue(this.port, (error, value) => {
       if (answer !== undefined) throw new Error('answered twice');

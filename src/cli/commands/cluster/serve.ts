@@ -128,7 +128,7 @@ async function protocolOf(
 ): Promise<Protocol> {
   // Imported only when needed, because the loader of protocol files imports the whole simulator.
   const protocol = /[./\\]/.test(name)
-    ? (await import('../../../search/load/prepare.ts')).chooseProtocol(resolve(pathOf(name))).protocol
+    ? (await import('../../../search/load/load-protocol.ts')).loadRealProtocol(resolve(pathOf(name)))
     : registry.get(name);
   if (protocol === undefined)
     throw errorAt(

@@ -1,7 +1,7 @@
 /** Compiles TypeScript with swc, file by file and without type checks. The WebAssembly build runs everywhere. */
 import { createRequire, SourceMap } from 'node:module';
 import { compileFunction } from 'node:vm';
-import type { Options } from '@swc/wasm';
+import type { Options, TransformConfig } from '@swc/wasm';
 import type { TsConfigJson } from 'get-tsconfig';
 import { defined } from '../../../base/assert.ts';
 import type { CompiledSource, CompileError, ModuleFormat } from './calls.ts';
@@ -19,12 +19,15 @@ export interface Compilation extends CompiledSource {
 
 const require = createRequire(import.meta.url);
 
+/** Loaded on demand: it takes 0.2 s. */
+export function loadCompiler(): typeof import('@swc/wasm') {
+  return require('@swc/wasm');
+}
+
 /** @throws the compiler's report, for `compileErrorOf`. */
 export function compileTypeScript(input: CompileInput): Compilation {
-  // Loaded on demand: it takes 0.2 s.
-  const swc = require('@swc/wasm') as typeof import('@swc/wasm');
   const { format = 'commonjs' } = input;
-  const { code, map } = swc.transformSync(input.source, swcOptions(input));
+  const { code, map } = loadCompiler().transformSync(input.source, swcOptions(input));
   if (input.format === undefined && !isCommonJs(code)) return compileTypeScript({ ...input, format: 'module' });
   return {
     code: input.options.emitDecoratorMetadata ? hoistClasses(code) : code,
@@ -50,13 +53,14 @@ function isCommonJs(code: string): boolean {
 const usesDefaultExport = /\bimport\s+[\w$]+\s*(?:,|from\b)|\bdefault\b/;
 const beforeEs2022 = /^es(?:\d|201\d|202[01])$/i;
 
-function swcOptions({ file, source, format, options }: CompileInput): Options {
+/** Follows a `tsconfig.json` in what it says about decorators, fields, imports and JSX. */
+export function transformsOf(options: TsConfigJson.CompilerOptions): TransformConfig {
   const {
     experimentalDecorators = false,
     target = 'esnext',
     useDefineForClassFields = !beforeEs2022.test(target),
   } = options;
-  const transform = {
+  return {
     legacyDecorator: experimentalDecorators,
     decoratorVersion: experimentalDecorators ? '2021-12' : '2022-03',
     decoratorMetadata: options.emitDecoratorMetadata ?? false,
@@ -65,7 +69,10 @@ function swcOptions({ file, source, format, options }: CompileInput): Options {
     react: options.jsx?.startsWith('react-jsx')
       ? { runtime: 'automatic', importSource: options.jsxImportSource ?? 'react' }
       : { pragma: options.jsxFactory ?? 'React.createElement' },
-  };
+  } as TransformConfig;
+}
+
+function swcOptions({ file, source, format, options }: CompileInput): Options {
   // Without `esModuleInterop`, tsc lets a program call the result of `import * as`. NestJS's templates rely on that.
   const noInterop = options.module === 'commonjs' && !options.esModuleInterop && !usesDefaultExport.test(source);
   const commonJs = { type: 'commonjs', ignoreDynamic: true, exportInteropAnnotation: true, noInterop };
@@ -80,7 +87,7 @@ function swcOptions({ file, source, format, options }: CompileInput): Options {
       parser: { syntax: 'typescript', tsx: file.endsWith('x'), decorators: true },
       keepClassNames: true,
       experimental: { keepImportAttributes: true },
-      transform,
+      transform: transformsOf(options),
     },
   } as Options;
 }

@@ -2,7 +2,7 @@
 import '../jitless.ts';
 import './globals.ts';
 import type { Protocol } from '../../../contract/index.ts';
-import { describeThrown } from '../../../simulator/index.ts';
+import { describeThrown, type ModuleLoader } from '../../../simulator/index.ts';
 import type { WorkerReply, WorkerRequest } from '../scene.ts';
 import { protocolLoaderOf } from './own-protocol.ts';
 import { playRun } from './play-run.ts';
@@ -12,7 +12,7 @@ declare const self: {
   postMessage(reply: WorkerReply & Pick<WorkerRequest, 'id'>): void;
 };
 
-let loadOwnProtocol: (() => Protocol) | undefined;
+let loadOwnProtocol: ModuleLoader<Protocol> | undefined;
 
 self.onmessage = ({ data: { id, base, edits, modules } }) => {
   try {

@@ -1,44 +1,50 @@
-/** Evaluates the modules of a user's protocol. Each is a script of its own, so that an error names its file and line. */
+/** Loads the modules of a user's protocol. Each is a script of its own, so that an error names its file and line. */
 import { itemAt } from '../../../base/lists.ts';
-import * as bytes from '../../../contract/bytes/index.ts';
-import * as contract from '../../../contract/index.ts';
+import type { Protocol } from '../../../contract/index.ts';
 import type { ProtocolModule } from '../../../search/load/protocol-modules.ts';
+import { generatedCodeOf } from '../../../simulator/runtime/generated-code.ts';
+import {
+  type CompiledModule,
+  type ModuleLoader,
+  moduleLoaderOf,
+  moduleParameters,
+  providedModuleOf,
+} from '../../../simulator/runtime/modules.ts';
+import { registerGeneratedCode } from '../../../simulator/sandbox/stack-trace.ts';
+import { nodeModuleOf } from './node-modules.ts';
 
-interface Module {
-  readonly exports: { readonly default?: unknown };
-}
+declare const self: { readonly tuttiModule: CompiledModule['run']; importScripts(url: string): void };
 
-type ModuleFunction = (exports: object, require: (name: string) => unknown, module: Module) => void;
-
-declare const self: { readonly tuttiModule: ModuleFunction; importScripts(url: string): void };
-
-/** Returns a function that loads the protocol. Each call evaluates all modules again, which resets their variables. */
-export function protocolLoaderOf(modules: readonly ProtocolModule[]): () => contract.Protocol {
-  const functions = modules.map(functionOf);
-  return () => {
-    const evaluated = new Map<number, Module>();
-    const evaluate = (index: number): Module => {
-      const { path, imports } = itemAt(modules, index);
-      const module = { exports: {} };
-      evaluated.set(index, module);
-      const require = (name: string) => {
-        if (name === 'tutti/contract') return contract;
-        if (name === 'tutti/bytes') return bytes;
-        const imported = new Map(imports).get(name);
-        if (imported === undefined) throw new Error(`${path} imports ${name}, which a browser lacks`);
-        return (evaluated.get(imported) ?? evaluate(imported)).exports;
-      };
-      itemAt(functions, index).call(module.exports, module.exports, require, module);
-      return module;
+export function protocolLoaderOf(modules: readonly ProtocolModule[]): ModuleLoader<Protocol> {
+  const compiled = modules.map((module): CompiledModule => {
+    const { name, isPackage } = module;
+    const imports = new Map(module.imports);
+    const resolve = (specifier: string) => {
+      const index = imports.get(specifier);
+      if (index !== undefined) return itemAt(compiled, index);
+      return providedModuleOf(specifier) ?? { exportsOf: () => nodeModuleOf(specifier, name) };
     };
-    const { exports } = evaluate(0);
-    // The cast is safe, because `tutti play` validated the protocol when it wrote the page.
-    return (exports.default ?? exports) as contract.Protocol;
+    return { name, path: `/${name}`, isPackage, run: functionOf(module), resolve };
+  });
+  const load = moduleLoaderOf(itemAt(compiled, 0));
+  return (seed) => {
+    const evaluate = load(seed);
+    return () => {
+      // `tutti play` has validated the protocol when it wrote the page.
+      const exports = evaluate() as Protocol & { readonly default?: Protocol };
+      return exports.default ?? exports;
+    };
   };
 }
 
-function functionOf({ path, code }: ProtocolModule): ModuleFunction {
-  const script = `self.tuttiModule = function (exports, require, module) { ${code}\n};\n//# sourceURL=file:///${encodeURI(path)}`;
+function functionOf({ name, code, mappings, functions }: ProtocolModule): CompiledModule['run'] {
+  const inCode = generatedCodeOf(mappings, () => functions);
+  // The head of the function takes the first line.
+  registerGeneratedCode(`/${name}`, {
+    toSource: (line, column) => inCode.toSource(line - 1, column),
+    functionAt: (line, column) => inCode.functionAt(line - 1, column),
+  });
+  const script = `self.tuttiModule = function (${moduleParameters}) {\n${code}\n};\n//# sourceURL=file:///${encodeURI(name)}`;
   const url = URL.createObjectURL(new Blob([script], { type: 'text/javascript' }));
   self.importScripts(url);
   URL.revokeObjectURL(url);

@@ -1,4 +1,5 @@
 /** Executes an edited run with the ordinary engine, and turns its trace into a scene. */
+
 import { defined } from '../../../base/assert.ts';
 import type { Protocol } from '../../../contract/index.ts';
 import { explainRun } from '../../../explain/index.ts';
@@ -13,10 +14,12 @@ import {
   traceOf,
   withDescribingTrace,
 } from '../../../run/index.ts';
+import { callUserCodeOrThrow } from '../../../run/setup/layout.ts';
 import { caseSchema, printCase } from '../../../scenario/case-data.ts';
 import { type Case, nameOfFault } from '../../../scenario/index.ts';
 import { registry } from '../../../search/load/built-in-protocols.ts';
 import { countersOf } from '../../../search/totals/of-run.ts';
+import type { ModuleLoader } from '../../../simulator/index.ts';
 import { faultName } from '../../../simulator/random/index.ts';
 import { formatCount } from '../../format.ts';
 import { chartDataOf } from '../../pictures/chart.ts';
@@ -28,6 +31,9 @@ import { applyEdits, type EditEffect, healUsOf } from './apply-edits.ts';
 import { hasEachHappened, packetBandsOf } from './effects.ts';
 import { FlightRecorder } from './flights.ts';
 import { electionsOf, outagesOf, screensOf } from './nodes.ts';
+
+/** The page ends a worker that takes too long, so this limit never applies. */
+const loadLimitMs = 10_000;
 
 const diagramLimits = { rows: Number.POSITIVE_INFINITY, nodes: drawingLimits.nodes, payloadLength: 64_000_000 };
 
@@ -43,9 +49,11 @@ export function playRun(
   { saved, printedCase, scenario }: BaseRun,
   edits: readonly PlayEdit[],
   report: (reply: WorkerReply) => void,
-  loadOwnProtocol?: () => Protocol,
+  loadOwnProtocol?: ModuleLoader<Protocol>,
 ): () => void {
-  const protocol = loadOwnProtocol?.() ?? defined(registry.get(scenario.protocol), 'the protocol');
+  const protocol = loadOwnProtocol
+    ? callUserCodeOrThrow(loadOwnProtocol(''), loadLimitMs)
+    : defined(registry.get(scenario.protocol), 'the protocol');
   const { case: edited, switches, effects } = applyEdits(caseSchema.parse(printedCase), edits);
   const { digest: _, ...source } = saved;
   const given = asParsedFromFile(edited);

@@ -3,9 +3,12 @@
  * protocol's nodes.
  */
 import type { ContractViolation } from '../../contract/index.ts';
-import { watchBuiltins } from './builtins.ts';
-import { guard, installNondeterminismGuard, runGuarded } from './guard.ts';
-import { retryOnSpuriousTimeout, runWithTimeLimit } from './time-limit.ts';
+import { watchBuiltins } from '../sandbox/builtins.ts';
+import { guard, runGuarded } from '../sandbox/guard.ts';
+import { retryOnSpuriousTimeout, runWithTimeLimit } from '../sandbox/time-limit.ts';
+import { installGlobals } from './globals.ts';
+import { dropJobs, runJobs } from './jobs.ts';
+import { runInScope, running, StaticScope } from './scope.ts';
 
 /** The result of protocol code that ran outside any handler. */
 export interface UserCodeResult<Value> {
@@ -20,15 +23,23 @@ export interface UserCodeResult<Value> {
 }
 
 /**
- * Runs protocol code under the guard, which bans clocks, randomness and I/O, and aborts it after `limitMs` milliseconds
- * of CPU time.
+ * Runs protocol code under the guard, and aborts it after `limitMs` milliseconds of CPU time.
  */
 export function runUserCode<Value>(callback: () => Value, limitMs: number): UserCodeResult<Value> {
   return retryOnSpuriousTimeout(() => runOnce(callback, limitMs));
 }
 
+/** Runs the code and its jobs. It gets the same time and the same random numbers at each call. */
+export function runOutsideProcesses<Value>(callback: () => Value): Value {
+  return runInScope(new StaticScope(''), () => {
+    const value = callback();
+    if (running.hasJobs) runJobs();
+    return value;
+  });
+}
+
 function runOnce<Value>(callback: () => Value, limitMs: number): UserCodeResult<Value> {
-  installNondeterminismGuard();
+  installGlobals();
   guard.contractViolations.length = 0;
   let ended: UserCodeResult<Value>['ended'] = 'timed-out';
   let value: Value | undefined;
@@ -37,7 +48,7 @@ function runOnce<Value>(callback: () => Value, limitMs: number): UserCodeResult<
   try {
     runWithTimeLimit(() => {
       try {
-        value = runGuarded(callback);
+        value = runGuarded(() => runOutsideProcesses(callback));
         ended = 'returned';
       } catch (error) {
         thrown = error;
@@ -45,6 +56,9 @@ function runOnce<Value>(callback: () => Value, limitMs: number): UserCodeResult<
       }
     }, limitMs);
   } finally {
+    // Aborted code has skipped its `finally` blocks.
+    running.scope = undefined;
+    dropJobs();
     // Changes to built-ins are undone but not reported, because packages install polyfills when they load.
     undoChanges();
   }

@@ -1,0 +1,3 @@
+export function nodeModuleOf(specifier: string, importer: string): unknown {
+  throw new Error(`${importer} imports ${specifier}, which a browser lacks`);
+}

@@ -1,0 +1,138 @@
+/** The modules of a protocol and of its packages, as scripts of this thread. Each is compiled when it is first imported. */
+import { createRequire, isBuiltin } from 'node:module';
+import { dirname, relative } from 'node:path';
+import { compileFunction } from 'node:vm';
+import { withForwardSlashes } from '../../base/files/folders.ts';
+import { readText } from '../../base/files/read.ts';
+import { errorAt, InputError } from '../../scenario/errors.ts';
+import { generatedCodeOf } from '../../simulator/runtime/generated-code.ts';
+import {
+  type CompiledModule,
+  type Dependency,
+  moduleParameters,
+  providedModuleOf,
+} from '../../simulator/runtime/modules.ts';
+import { debugHooks } from '../../simulator/sandbox/debug-hooks.ts';
+import { programAdvice, refuseCall, runUnguarded } from '../../simulator/sandbox/guard.ts';
+import { callLocation, displayPath, registerGeneratedCode } from '../../simulator/sandbox/stack-trace.ts';
+import { publishSourceMap } from './coverage.ts';
+import { namedFunctionsIn } from './named-functions.ts';
+import { type CommonJsCode, compileModule, isInPackage, type Target } from './protocol-compiler.ts';
+import { findImport, shippedImportOf } from './protocol-imports.ts';
+
+const require = createRequire(import.meta.url);
+
+interface Script extends CommonJsCode {
+  readonly source: string;
+  readonly run: CompiledModule['run'];
+}
+
+/** A command may load one protocol several times, and a test suite many protocols with the same packages. */
+const scripts = { simulation: new Map<string, Script>(), real: new Map<string, Script>() };
+
+export class ProtocolFiles {
+  /** The text of each module so far, by its name. It leaves out the packages that tutti brings along. */
+  readonly sources = new Map<string, string>();
+  readonly #modules = new Map<string, CompiledModule>();
+  readonly #mainPath: string;
+  readonly #target: Target;
+  readonly #checkFile: (path: string) => void;
+
+  constructor(mainPath: string, target: Target, checkFile: (path: string) => void) {
+    this.#mainPath = mainPath;
+    this.#target = target;
+    this.#checkFile = checkFile;
+  }
+
+  get paths(): readonly string[] {
+    return [...this.#modules.keys()];
+  }
+
+  /** @throws InputError */
+  main(): CompiledModule {
+    return this.#moduleAt(this.#mainPath, false);
+  }
+
+  #moduleAt(path: string, isShipped: boolean): CompiledModule {
+    return this.#modules.getOrInsertComputed(path, () => {
+      if (!isShipped) this.#checkFile(path);
+      const { source, run, isEsModule } = scriptAt(path, this.#target);
+      const name = moduleNameOf(path, this.#mainPath);
+      if (!isShipped) this.sources.set(name, (this.sources.get(name) ?? '') + source);
+      const dependencies = new Map<string, Dependency>();
+      const find = (specifier: string) => runUnguarded(() => this.#find(specifier, path, isEsModule, isShipped));
+      const resolve = (specifier: string) => dependencies.getOrInsertComputed(specifier, find);
+      return { name, path, isPackage: isShipped || isPackageOf(path, this.#mainPath), run, resolve };
+    });
+  }
+
+  #find(specifier: string, importer: string, isEsModule: boolean, isShipped: boolean): Dependency {
+    const provided = providedModuleOf(specifier);
+    if (provided !== undefined) return provided;
+    const isSimulated = this.#target === 'simulation';
+    const shipped = shippedImportOf(specifier, isSimulated);
+    if (shipped !== undefined) return this.#moduleAt(shipped, true);
+    if (isBuiltin(specifier)) return loadedByNode(specifier);
+    const path = findImport(specifier, importer, isEsModule);
+    if (!path.endsWith('.node')) return this.#moduleAt(path, isShipped);
+    if (isSimulated) throw refuseCall('banned', 'loads a native addon', `use plain JavaScript, ${programAdvice}`);
+    return loadedByNode(path);
+  }
+}
+
+function loadedByNode(specifier: string): Dependency {
+  const exports: unknown = require(specifier);
+  return { exportsOf: () => exports };
+}
+
+/** A protocol may itself lie in a package, as the examples of an installed tutti do. */
+export function isPackageOf(path: string, mainPath: string): boolean {
+  return (
+    isInPackage(`/${relative(dirname(mainPath), path)}`) ||
+    (isInPackage(path) && packageOf(path) !== packageOf(mainPath))
+  );
+}
+
+function packageOf(path: string): string | undefined {
+  return /.*\/node_modules\/(?:@[^/]+\/)?[^/]+/.exec(withForwardSlashes(path))?.[0];
+}
+
+/** Package managers put a package into different folders, so its name begins at the package. */
+export function moduleNameOf(path: string, mainPath: string): string {
+  if (isPackageOf(path, mainPath)) return withForwardSlashes(path).replace(/.*\/node_modules\//, 'node_modules/');
+  return withForwardSlashes(relative(dirname(mainPath), path));
+}
+
+function scriptAt(path: string, target: Target): Script {
+  const source = readText(path);
+  const known = scripts[target].get(path);
+  if (known?.source === source) return known;
+  const compiled = compileModule(path, source, target);
+  const { code, mappings } = compiled;
+  registerGeneratedCode(
+    path,
+    generatedCodeOf(mappings, () => runUnguarded(() => namedFunctionsIn(code))),
+  );
+  if (mappings !== undefined) {
+    debugHooks?.fileCompiled({ path, mappings, wrapperLength: 0 });
+    if (!isInPackage(path)) publishSourceMap(path, source, code, mappings);
+  }
+  const script = { ...compiled, source, run: functionOf(path, code) };
+  scripts[target].set(path, script);
+  return script;
+}
+
+function functionOf(path: string, code: string): CompiledModule['run'] {
+  try {
+    return compileFunction(code, moduleParameters, { filename: path }) as CompiledModule['run'];
+  } catch (error) {
+    if (!Error.isError(error)) throw error;
+    const location = callLocation(error) ?? { file: displayPath(path), line: 0, column: 0 };
+    const isAwait = /\bawait\b/.test(error.stack?.split('\n', 2)[1] ?? '');
+    throw new InputError([
+      isAwait
+        ? errorAt(location, 'a protocol cannot `await` at the top level of a module', 'await in `peer` or `boot`')
+        : errorAt(location, `syntax error: ${error.message}`, 'correct the syntax'),
+    ]);
+  }
+}
