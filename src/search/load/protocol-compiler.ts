@@ -10,6 +10,7 @@ import { withForwardSlashes } from '../../base/files/folders.ts';
 import { compileErrorOf, loadCompiler, transformsOf } from '../../programs/index.ts';
 import { errorAt, InputError } from '../../scenario/errors.ts';
 import { displayPath } from '../../simulator/sandbox/stack-trace.ts';
+import { withAwaitedReturns } from './compiled-syntax.ts';
 
 /** A real cluster keeps its `async` functions, and Node's own modules. */
 export type Target = 'simulation' | 'real';
@@ -60,7 +61,7 @@ export function compileModule(path: string, source: string, target: Target): Com
   try {
     const { code, map = '{}' } = loadCompiler().transformSync(withoutShebang, options);
     const isEsModule = /^\s*(?:import\s*[\w{*'"]|export\b)/m.test(source) || /\.m[jt]s$/.test(path);
-    return { code, mappings: JSON.parse(map).mappings, isEsModule };
+    return { code: withAwaitedReturns(code), mappings: JSON.parse(map).mappings, isEsModule };
   } catch (report) {
     const { message, line, column } = compileErrorOf(report);
     const location = { file: displayPath(path), line, column };

@@ -8,7 +8,7 @@ import { readText } from '../../base/files/read.ts';
 import { itemAt } from '../../base/lists.ts';
 import type { NamedFunction } from '../../simulator/runtime/generated-code.ts';
 import { providedModuleOf } from '../../simulator/runtime/modules.ts';
-import { namedFunctionsIn } from './named-functions.ts';
+import { namedFunctionsIn } from './compiled-syntax.ts';
 import { compileModule } from './protocol-compiler.ts';
 import { isPackageOf, moduleNameOf } from './protocol-files.ts';
 import { findImport, shippedImportOf } from './protocol-imports.ts';

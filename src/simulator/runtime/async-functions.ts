@@ -1,7 +1,7 @@
 /**
  * Runs the generators into which the compiler turns `async` functions. These helpers replace those of swc, which take
  * other numbers of jobs than the engine does, and skip the rest of a `finally` block that awaits. They follow ECMA-262,
- * sections 27.6 and 27.7, except that `return undefined` in an async generator counts as a plain `return`.
+ * sections 27.6 and 27.7.
  */
 import { Queue } from '../../base/queue.ts';
 import { awaitValue, newPromise, Reaction, rejectPromise, resolvePromise, type SimulatedPromise } from './promise.ts';
@@ -95,8 +95,6 @@ class AsyncGenerator {
   /** The first request is in progress. */
   readonly #requests = new Queue<Request>();
   #state: 'start' | 'yield' | 'running' | 'done' = 'start';
-  /** The value of a call of `return`. It has been awaited already, unlike that of a `return` statement. */
-  #returned: unknown;
 
   constructor(body: Body) {
     this.#body = body;
@@ -147,7 +145,6 @@ class AsyncGenerator {
   }
 
   #resume(method: Method, sent: unknown): void {
-    if (method === 'return') this.#returned = sent;
     let result: IteratorResult<unknown, unknown>;
     try {
       result = this.#body[method](sent);
@@ -156,10 +153,8 @@ class AsyncGenerator {
       return;
     }
     const { done, value } = result;
-    if (done) {
-      if (value === undefined || value === this.#returned) this.#finish(false, value);
-      else after(value, (isRejected, outcome) => this.#finish(isRejected, outcome));
-    } else if (!(value instanceof Signal))
+    if (done) this.#finish(false, value);
+    else if (!(value instanceof Signal))
       after(value, (isRejected, outcome) => (isRejected ? this.#resume('throw', outcome) : this.#yield(outcome)));
     else if (value.kind === 'item') this.#yield(value.value);
     else if (value.kind === 'return') this.#resume('return', value.value);
@@ -204,7 +199,7 @@ function asyncIteratorOf(iterable: Partial<AsyncIterable<unknown> & Iterable<unk
     const promise = newPromise();
     try {
       const result = synchronous[method]?.(sent);
-      if (result === undefined && method === 'throw') throw sent;
+      if (result === undefined && method === 'throw') refuseThrow(synchronous);
       if (result === undefined) resolvePromise(promise, { value: sent, done: true });
       else
         after(result.value, (isRejected, value) => {
@@ -220,6 +215,11 @@ function asyncIteratorOf(iterable: Partial<AsyncIterable<unknown> & Iterable<unk
   return { next: step('next'), throw: step('throw'), return: step('return') };
 }
 
+function refuseThrow(iterator: { return?(): unknown }): never {
+  iterator.return?.();
+  throw new TypeError("The iterator does not provide a 'throw' method");
+}
+
 /** `yield*` in an async generator. Each step takes two turns: it awaits the inner result, and then passes it on. */
 function delegateTo(inner: AnyIterator): Iterable<unknown> {
   let state: 'idle' | 'awaiting' | 'awaiting-return' | 'returned' = 'idle';
@@ -227,7 +227,7 @@ function delegateTo(inner: AnyIterator): Iterable<unknown> {
     if (state === 'returned') return { done: true, value: sent };
     if (state === 'idle') {
       const forward = inner[method];
-      if (forward === undefined && method === 'throw') throw sent;
+      if (forward === undefined && method === 'throw') refuseThrow(inner);
       if (forward === undefined) return { done: true, value: sent };
       state = method === 'return' ? 'awaiting-return' : 'awaiting';
       return { done: false, value: new Signal('await', forward.call(inner, sent)) };
@@ -241,11 +241,13 @@ function delegateTo(inner: AnyIterator): Iterable<unknown> {
   return { [Symbol.iterator]: () => ({ next: step('next'), throw: step('throw'), return: step('return') }) };
 }
 
+const awaited = (value: unknown) => new Signal('await', value);
+
 /** By the name of swc's helper. */
 export const asyncHelpers = {
   _async_to_generator: asyncFunctionOf,
-  _wrap_async_generator: asyncGeneratorFunctionOf,
-  _await_async_generator: (value: unknown) => new Signal('await', value),
+  _wrap_async_generator: Object.assign(asyncGeneratorFunctionOf, { awaited }),
+  _await_async_generator: awaited,
   _async_generator_delegate: delegateTo,
   _async_iterator: asyncIteratorOf,
 };
