@@ -56,6 +56,7 @@ export function runCase(options: RunOptions, mode?: 'unjudged'): Pick<FinishedRu
 function judged(execution: Execution, options: RunOptions): FinishedRun {
   const allowedExits = allowedExitsOf(execution);
   const result = resultOf(options, execution);
+  if (execution.system.isUncompiled) rejectRealPromises(result);
   const { secrets } = execution;
   if (options.rejectsMisuse) maskingErrors(secrets, () => rejectMisuse(result, execution, options));
   // Only a failure file needs the attack, which costs 4% of a short run.
@@ -64,6 +65,11 @@ function judged(execution: Execution, options: RunOptions): FinishedRun {
   const finished = { result: maskedResult(secrets, result), details, allowedExits: masked(secrets, allowedExits) };
   if (!options.listsSightings) return finished;
   return { sightings: masked(secrets, execution.checker.findings(execution.isFinished).sightings()), ...finished };
+}
+
+function rejectRealPromises({ findings }: RunResult): void {
+  const finding = findings.find(({ check }) => check === 'asynchronous');
+  if (finding !== undefined) throw new SetupError(finding.description);
 }
 
 function resultOf(options: RunOptions, execution: Execution): RunResult {

@@ -39,6 +39,8 @@ export interface SystemUnderTest extends Declarations {
   readonly quiescence?: Pick<Protocol, 'heartbeats' | 'heartbeatsNeedTimers'> | undefined;
   /** Contract violations while its code was loaded. A run reports them, and has no nodes. */
   readonly violationsAtLoad?: readonly ContractViolation[];
+  /** The engine runs its code as it is, so an `async` function in it is a mistake in the setup. */
+  readonly isUncompiled?: boolean;
   /** Its handlers wait for other threads, and enforce the limit of CPU time on those. */
   readonly enforcesHandlerLimit?: boolean;
   /**

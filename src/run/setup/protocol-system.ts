@@ -70,6 +70,7 @@ export function protocolSystem(protocol: Protocol, module: ProtocolOrigin = {}):
     sometimes: instance.sometimes ?? [],
     quiescence: instance.neverQuiescent === true ? undefined : instance,
     violationsAtLoad: contractViolations,
+    isUncompiled: reloadProtocol === undefined && contractViolations.length === 0,
     hasSources: module.newSourceFinder !== undefined,
     instantiate,
     layout(topology) {

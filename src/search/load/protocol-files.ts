@@ -15,8 +15,8 @@ import {
 import { debugHooks } from '../../simulator/sandbox/debug-hooks.ts';
 import { programAdvice, refuseCall, runUnguarded } from '../../simulator/sandbox/guard.ts';
 import { callLocation, displayPath, registerGeneratedCode } from '../../simulator/sandbox/stack-trace.ts';
-import { publishSourceMap } from './coverage.ts';
 import { namedFunctionsIn } from './compiled-syntax.ts';
+import { publishSourceMap } from './coverage.ts';
 import { type CommonJsCode, compileModule, isInPackage, type Target } from './protocol-compiler.ts';
 import { findImport, shippedImportOf } from './protocol-imports.ts';
 

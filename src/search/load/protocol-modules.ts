@@ -6,8 +6,10 @@ import { isBuiltin } from 'node:module';
 import { resolve } from 'node:path';
 import { readText } from '../../base/files/read.ts';
 import { itemAt } from '../../base/lists.ts';
+import { InputError } from '../../scenario/errors.ts';
 import type { NamedFunction } from '../../simulator/runtime/generated-code.ts';
 import { providedModuleOf } from '../../simulator/runtime/modules.ts';
+import { displayPath } from '../../simulator/sandbox/stack-trace.ts';
 import { namedFunctionsIn } from './compiled-syntax.ts';
 import { compileModule } from './protocol-compiler.ts';
 import { isPackageOf, moduleNameOf } from './protocol-files.ts';
@@ -20,36 +22,66 @@ export interface ProtocolModule {
   readonly code: string;
   readonly mappings: string | undefined;
   readonly functions: readonly NamedFunction[];
-  /** Each import that has a file, with the index of its module. */
-  readonly imports: readonly (readonly [string, number])[];
+  /** Each import, with the index of its module. `node` stands for a module of Node. */
+  readonly imports: readonly (readonly [string, number | 'node'])[];
 }
 
-/** Returns the compiled modules, main file first. */
+const portedModules = [
+  'assert',
+  'assert/strict',
+  'buffer',
+  'crypto',
+  'events',
+  'os',
+  'path',
+  'perf_hooks',
+  'string_decoder',
+  'timers',
+  'timers/promises',
+  'tty',
+  'url',
+  'util',
+] as const;
+
+/** A module of Node that the page has. */
+export type PortedModule = (typeof portedModules)[number];
+
+/** Returns the compiled modules, main file first. @throws InputError if the user's own code needs Node. */
 export function compileProtocol(protocolFile: string): readonly ProtocolModule[] {
   const files = [resolve(protocolFile)];
   const modules: ProtocolModule[] = [];
   // The loop appends each newly imported file to `files`, and so visits it too.
   for (const file of files) {
     const { code, mappings, isEsModule } = compileModule(file, readText(file), 'simulation');
-    const imports: [string, number][] = [];
-    for (const [, specifier = ''] of code.matchAll(/\brequire\(["']([^"']+)["']\)/g)) {
-      const imported = fileOfImport(specifier, file, isEsModule);
-      if (imported === undefined) continue;
-      if (!files.includes(imported)) files.push(imported);
-      imports.push([specifier, files.indexOf(imported)]);
-    }
     const main = itemAt(files, 0);
     const names = { name: moduleNameOf(file, main), isPackage: isPackageOf(file, main) };
+    const imports: [string, number | 'node'][] = [];
+    for (const [, specifier = ''] of code.matchAll(/\brequire\(["']([^"']+)["']\)/g)) {
+      if (providedModuleOf(specifier) !== undefined) continue;
+      const imported = shippedImportOf(specifier, true) ?? fileOfImport(specifier, file, isEsModule);
+      if (imported !== undefined) {
+        if (!files.includes(imported)) files.push(imported);
+        imports.push([specifier, files.indexOf(imported)]);
+      } else if (isBuiltin(specifier)) {
+        if (!names.isPackage) requirePort(specifier, file);
+        imports.push([specifier, 'node']);
+      }
+    }
     modules.push({ ...names, code, mappings, functions: namedFunctionsIn(code), imports });
   }
   return modules;
 }
 
-/** Undefined for a module that the page provides. A package may also name a missing one, in a comment or a `try`. */
+/** Packages are exempt, because a package may import a module that it never uses. */
+function requirePort(specifier: string, importer: string): void {
+  if (portedModules.some((name) => name === specifier.replace(/^node:/, ''))) return;
+  const remedy = 'remove the import to run the protocol in a browser';
+  throw InputError.of(displayPath(importer), `imports ${specifier}, which a browser lacks`, remedy);
+}
+
+/** Undefined for a module of Node. A package may also name a missing module, in a comment or in a `try` block. */
 function fileOfImport(specifier: string, importer: string, isEsModule: boolean): string | undefined {
-  if (providedModuleOf(specifier) !== undefined) return undefined;
-  const shipped = shippedImportOf(specifier, true);
-  if (shipped !== undefined || isBuiltin(specifier)) return shipped;
+  if (isBuiltin(specifier)) return undefined;
   try {
     const file = findImport(specifier, importer, isEsModule);
     return /\.(?:[cm]?[jt]s|json)$/.test(file) ? file : undefined;

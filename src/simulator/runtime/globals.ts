@@ -39,7 +39,7 @@ const functions: Readonly<Record<string, object>> = {
   Math: { random },
   'performance.__proto__': { now: monotonicMs },
   // Node's own modules call this too, for example to throw the error of an event listener.
-  'node:process': { nextTick, hrtime, uptime: osFunctions.uptime },
+  'node:process': { nextTick, hrtime, uptime: osFunctions.uptime, emitWarning() {} },
   'node:process.hrtime': { bigint: hrtime.bigint },
   'node:timers/promises.scheduler.__proto__': scheduler,
   'Temporal.Now': { instant: () => instantAt(currentScope().wallClockUs()) },

@@ -100,7 +100,8 @@ export function onRealPromise(promise: Promise<unknown>, hook: AnyFunction): voi
   // A rejection would end the Node process later.
   runUnguarded(() => promise.then(undefined, () => undefined));
   if (!runUnguarded(() => isCalledByUser(site))) return void promiseSites.set(promise, site);
-  const advice = 'tutti simulates only the `async` functions that it compiles, so give it the path of the protocol';
+  const advice =
+    "tutti must compile an `async` function, so pass the protocol by its path, as in { protocol: './room.ts' }";
   if (!guard.contractViolations.some(({ check }) => check === 'asynchronous'))
     refuseCall('asynchronous', 'begins a real promise', advice, site);
 }

@@ -109,7 +109,7 @@ const functionNames = new Map<string, Map<number, string>>();
 export function functionsOnStack(callee: (...values: never[]) => unknown, maxCount: number): string[] {
   const names: string[] = [];
   for (const site of callSitesBelow(callee)) {
-    const known = functionNames.getOrInsertComputed(site.getFileName() ?? '', () => new Map());
+    const known = functionNames.getOrInsertComputed(site.getScriptNameOrSourceURL() ?? '', () => new Map());
     const name = known.getOrInsertComputed(site.getPosition(), () => functionNameOf(site));
     if (name !== '' && name !== names.at(-1) && names.push(name) === maxCount) break;
   }
@@ -118,12 +118,12 @@ export function functionsOnStack(callee: (...values: never[]) => unknown, maxCou
 
 type CallSite = Pick<
   NodeJS.CallSite,
-  'getFileName' | 'getPosition' | 'getLineNumber' | 'getColumnNumber' | 'getFunctionName'
+  'getScriptNameOrSourceURL' | 'getPosition' | 'getLineNumber' | 'getColumnNumber' | 'getFunctionName'
 >;
 
 function functionNameOf(site: CallSite): string {
   const frame = {
-    file: pathOf(site.getFileName() ?? ''),
+    file: pathOf(site.getScriptNameOrSourceURL() ?? ''),
     line: site.getLineNumber() ?? 0,
     column: site.getColumnNumber() ?? 0,
   };
@@ -153,7 +153,7 @@ function callSitesBelow(callee: (...values: never[]) => unknown): readonly CallS
 function callSitesOfText(stack: string): readonly CallSite[] {
   const matches = stack.matchAll(/^(.*?)@(.*):(\d+):(\d+)$/gm).take(namedFrameCount);
   return Array.from(matches, ([, name = '', file = '', line, column]) => ({
-    getFileName: () => file,
+    getScriptNameOrSourceURL: () => file,
     getPosition: () => Number(line) * 2 ** 24 + Number(column),
     getLineNumber: () => Number(line),
     getColumnNumber: () => Number(column),

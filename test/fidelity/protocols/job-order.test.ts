@@ -8,11 +8,15 @@ const { statements } = fc.letrec<Record<'value' | 'statement' | 'statements' | '
   (tie) => {
     const depth = { maxDepth: 4, depthIdentifier: 'program' };
     const form = (text: string) => {
-      const parts = text.split(/<(\w+)>/).map((part, nth) => (nth % 2 === 0 ? fc.constant(part) : tie(part as 'value')));
+      const parts = text
+        .split(/<(\w+)>/)
+        .map((part, nth) => (nth % 2 === 0 ? fc.constant(part) : tie(part as 'value')));
       return fc.tuple(...parts).map((all) => all.join(''));
     };
-    const oneOf = (simple: string[], others: string[]) => fc.oneof(depth, fc.constantFrom(...simple), ...others.map(form));
-    const listOf = (item: fc.Arbitrary<string>) => fc.array(item, { minLength: 1, maxLength: 3 }).map((all) => all.join('; '));
+    const oneOf = (simple: string[], others: string[]) =>
+      fc.oneof(depth, fc.constantFrom(...simple), ...others.map(form));
+    const listOf = (item: fc.Arbitrary<string>) =>
+      fc.array(item, { minLength: 1, maxLength: 3 }).map((all) => all.join('; '));
     return {
       value: oneOf(
         ['@', 'Promise.resolve(@)', 'Promise.reject(@)', '({ then: (resolve) => resolve(@) })', 'new Promise(later)'],

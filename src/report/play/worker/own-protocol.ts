@@ -21,8 +21,10 @@ export function protocolLoaderOf(modules: readonly ProtocolModule[]): ModuleLoad
     const imports = new Map(module.imports);
     const resolve = (specifier: string) => {
       const index = imports.get(specifier);
-      if (index !== undefined) return itemAt(compiled, index);
-      return providedModuleOf(specifier) ?? { exportsOf: () => nodeModuleOf(specifier, name) };
+      if (index === 'node') return { exportsOf: () => nodeModuleOf(specifier) };
+      const dependency = index === undefined ? providedModuleOf(specifier) : itemAt(compiled, index);
+      if (dependency !== undefined) return dependency;
+      throw Object.assign(new Error(`Cannot find module '${specifier}'`), { code: 'MODULE_NOT_FOUND' });
     };
     return { name, path: `/${name}`, isPackage, run: functionOf(module), resolve };
   });
