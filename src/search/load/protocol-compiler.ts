@@ -69,6 +69,11 @@ export function compileModule(path: string, source: string, target: Target): Com
   }
 }
 
+/** The names that the code requires. A comment or a string may add wrong ones, and computed names are missing. */
+export function importsOf({ code }: CommonJsCode): readonly string[] {
+  return Array.from(code.matchAll(/\brequire\(["']([^"']+)["']\)/g), ([, specifier = '']) => specifier);
+}
+
 function swcOptionsOf(path: string, target: Target): Options {
   const compilerOptions = isTypeScript(path) ? tsconfigOf(path)?.config.compilerOptions : undefined;
   return {

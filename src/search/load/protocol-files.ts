@@ -1,4 +1,4 @@
-/** The modules of a protocol and of its packages, as scripts of this thread. Each is compiled when it is first imported. */
+/** The modules of a protocol and of its packages, as scripts of this thread. */
 import { createRequire, isBuiltin } from 'node:module';
 import { dirname, relative } from 'node:path';
 import { compileFunction } from 'node:vm';
@@ -16,8 +16,8 @@ import { debugHooks } from '../../simulator/sandbox/debug-hooks.ts';
 import { programAdvice, refuseCall, runUnguarded } from '../../simulator/sandbox/guard.ts';
 import { callLocation, displayPath, registerGeneratedCode } from '../../simulator/sandbox/stack-trace.ts';
 import { namedFunctionsIn } from './compiled-syntax.ts';
-import { publishSourceMap } from './coverage.ts';
-import { type CommonJsCode, compileModule, isInPackage, type Target } from './protocol-compiler.ts';
+import { mapCoverage } from './coverage.ts';
+import { type CommonJsCode, compileModule, importsOf, isInPackage, type Target } from './protocol-compiler.ts';
 import { findImport, shippedImportOf } from './protocol-imports.ts';
 
 const require = createRequire(import.meta.url);
@@ -48,9 +48,24 @@ export class ProtocolFiles {
     return [...this.#modules.keys()];
   }
 
-  /** @throws InputError */
+  /**
+   * Also compiles all that ES modules import, so that the compiler counts towards no time limit of protocol code.
+   * @throws InputError
+   */
   main(): CompiledModule {
-    return this.#moduleAt(this.#mainPath, false);
+    const main = this.#moduleAt(this.#mainPath, false);
+    // The loop also visits the modules that it adds.
+    for (const { path, resolve } of this.#modules.values()) {
+      const script = scripts[this.#target].get(path);
+      for (const specifier of script?.isEsModule ? importsOf(script) : []) {
+        try {
+          resolve(specifier);
+        } catch {
+          // The import fails again if it runs, and then has a line.
+        }
+      }
+    }
+    return main;
   }
 
   #moduleAt(path: string, isShipped: boolean): CompiledModule {
@@ -115,7 +130,7 @@ function scriptAt(path: string, target: Target): Script {
   );
   if (mappings !== undefined) {
     debugHooks?.fileCompiled({ path, mappings, wrapperLength: 0 });
-    if (!isInPackage(path)) publishSourceMap(path, source, code, mappings);
+    if (!isInPackage(path)) mapCoverage(path, { source, code, mappings });
   }
   const script = { ...compiled, source, run: functionOf(path, code) };
   scripts[target].set(path, script);

@@ -11,7 +11,7 @@ import type { NamedFunction } from '../../simulator/runtime/generated-code.ts';
 import { providedModuleOf } from '../../simulator/runtime/modules.ts';
 import { displayPath } from '../../simulator/sandbox/stack-trace.ts';
 import { namedFunctionsIn } from './compiled-syntax.ts';
-import { compileModule } from './protocol-compiler.ts';
+import { compileModule, importsOf } from './protocol-compiler.ts';
 import { isPackageOf, moduleNameOf } from './protocol-files.ts';
 import { findImport, shippedImportOf } from './protocol-imports.ts';
 
@@ -52,11 +52,12 @@ export function compileProtocol(protocolFile: string): readonly ProtocolModule[]
   const modules: ProtocolModule[] = [];
   // The loop appends each newly imported file to `files`, and so visits it too.
   for (const file of files) {
-    const { code, mappings, isEsModule } = compileModule(file, readText(file), 'simulation');
+    const compiled = compileModule(file, readText(file), 'simulation');
+    const { code, mappings, isEsModule } = compiled;
     const main = itemAt(files, 0);
     const names = { name: moduleNameOf(file, main), isPackage: isPackageOf(file, main) };
     const imports: [string, number | 'node'][] = [];
-    for (const [, specifier = ''] of code.matchAll(/\brequire\(["']([^"']+)["']\)/g)) {
+    for (const specifier of importsOf(compiled)) {
       if (providedModuleOf(specifier) !== undefined) continue;
       const imported = shippedImportOf(specifier, true) ?? fileOfImport(specifier, file, isEsModule);
       if (imported !== undefined) {
