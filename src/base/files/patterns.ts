@@ -5,8 +5,8 @@ import { withForwardSlashes } from './folders.ts';
 /** The matching paths, sorted. A word stays as it is if a file has this name, or if nothing matches. */
 export function expandPattern(word: string): readonly string[] {
   if (!/[*?]/.test(word) || existsSync(word)) return [word];
-  // Brackets and braces are ordinary characters. Node has no escape for a brace, so `?` stands for the opening one.
-  const pattern = withForwardSlashes(word).replace(/[[(]/g, '[$&]').replaceAll('{', '?');
-  const paths = globSync(pattern).map(withForwardSlashes);
+  // Brackets and braces are ordinary characters. Node has no escape for `{`, so a class excludes all other characters.
+  const pattern = withForwardSlashes(word).replace(/[[(]/g, '[$&]').replaceAll('{', '[!\x01-z|-\uffff]');
+  const paths = globSync(pattern, { followSymlinks: true }).map(withForwardSlashes);
   return paths.length === 0 ? [word] : paths.sort();
 }
