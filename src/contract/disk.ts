@@ -68,7 +68,12 @@ export interface PromiseDisk {
   syncDirectory(): Promise<void>;
 }
 
-/** Makes a `Disk` from its calls with callbacks, for example to replace one of them in a mutant. */
+/**
+ * Makes a `Disk` from its calls with callbacks, for example to replace one of them in a mutant.
+ *
+ * @example
+ * const neverSyncs = withPromises({ ...host.disk, sync: (_file, done) => done(undefined, undefined) });
+ */
 export function withPromises(disk: CallbackDisk): Disk {
   type Done<Value = undefined> = DiskCallback<Value> | undefined;
   const both = {

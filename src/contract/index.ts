@@ -10,6 +10,7 @@ export {
   type DiskError,
   type DiskReader,
   type DurableMessage,
+  type PromiseDisk,
   withPromises,
 } from './disk.ts';
 export type { ErrorOrigin, FindingKey } from './finding-key.ts';

@@ -27,7 +27,7 @@ export interface NodeSpec<Packet extends AnyPacket = AnyPacket> {
    * layout has no servers.
    */
   readonly isPeer?: boolean;
-  /** See `Boot`. */
+  /** Starts the node's process. It may be `async`, as `Boot` describes. */
   boot(host: Host<Packet>): Process<Packet> | Promise<Process<Packet>>;
   /** Returns the files, by name, that are already durable on the node's disk when the run starts. */
   initialFiles?(): ReadonlyMap<string, Uint8Array>;

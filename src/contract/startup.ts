@@ -77,9 +77,14 @@ export class Startup<Started extends Handlers> {
   }
 }
 
-/** The handlers that `boot` or `peer` has returned. If that is a promise, the events wait for it. */
-export function whenStarted<Started extends Handlers>(
-  host: StartupHost,
+/**
+ * The handlers that `boot` or `peer` has returned. If that is a promise, the events wait for it.
+ *
+ * @example
+ * const inner = whenStarted(host, node.boot(host));
+ */
+export function whenStarted<Started extends Pick<Process<AnyPacket>, 'crashed' | 'state' | 'failure'>>(
+  host: Pick<Host<AnyPacket>, 'assumesDetector' | 'setTimer'>,
   started: Started | PromiseLike<Started>,
   starter: 'boot' | 'peer' = 'boot',
 ): Started {

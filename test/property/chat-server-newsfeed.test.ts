@@ -108,7 +108,7 @@ describe('any packets in any order', () => {
         host.runDisk();
         for (const [from, packet] of heard) {
           server.receive(from, packet);
-          host.disk.step();
+          host.fakeDisk.step();
         }
         host.runDisk();
       }),

@@ -13,8 +13,34 @@ import {
 
 /** Each a decision; an exemption that exempts nothing fails the test. */
 const exemptions: readonly Exemption[] = [
-  exempt('src/simulator/sandbox/guard.ts', 'globalThis', 'replaces what protocol code must not call'),
-  exempt('src/simulator/sandbox/guard.ts', 'Object.getOwnPropertyNames', 'replaces each function, in any order'),
+  exempt('src/simulator/sandbox/switches.ts', 'globalThis', 'finds the functions that it replaces'),
+  exempt('src/simulator/sandbox/bans.ts', 'Object.getOwnPropertyNames', 'replaces each function, in any order'),
+  ...['contract/disk', 'contract/stable-storage', 'simulator/runtime/awaitables'].map((name) =>
+    exempt(`src/${name}.ts`, 'Promise', 'runs inside protocol code, which gets the simulated one'),
+  ),
+  ...['contract/peers', 'contract/process', 'contract/protocol', 'simulator/sandbox/guard', 'simulator/sandbox/time-limit'].map((name) =>
+    exempt(`src/${name}.ts`, 'Promise', 'names only the type'),
+  ),
+  exempt('src/simulator/runtime/awaitables.ts', 'globalThis', 'recognizes the timers that `promisify` is given'),
+  exempt('src/simulator/runtime/promise.ts', 'Promise', 'recognizes a real promise, to refuse it'),
+  exempt('src/simulator/runtime/clocks.ts', 'Date', 'converts simulated times, and reads no clock'),
+  exempt('src/simulator/runtime/globals.ts', 'globalThis', 'installs the simulated globals'),
+  exempt('src/simulator/runtime/globals.ts', 'Object.entries', 'installs them in any order'),
+  ...['globals', 'jobs'].map((name) =>
+    exempt(`src/simulator/runtime/${name}.ts`, 'queueMicrotask', 'is the name of the simulated function'),
+  ),
+  ...['setTimeout', 'setInterval', 'setImmediate', 'clearTimeout'].map((name) =>
+    exempt('src/simulator/runtime/timers.ts', name, 'is the name of the simulated function'),
+  ),
+  ...['machine', 'timers'].map((name) =>
+    exempt(`src/simulator/runtime/${name}.ts`, 'process', 'is the name of a simulated process'),
+  ),
+  ...['log', 'error'].map((name) =>
+    exempt('src/simulator/runtime/machine.ts', `prints or exits: console.${name}`, 'is the output of protocol code'),
+  ),
+  exempt('src/simulator/runtime/modules.ts', 'globalThis', 'hides the globals that an earlier run has added'),
+  exempt('src/simulator/runtime/modules.ts', 'Object.keys', 'finds those globals, in any order'),
+  exempt('src/simulator/runtime/modules.ts', 'Object.entries', 'lists the helpers of the compiler, in any order'),
   exempt('src/simulator/sandbox/time-limit.ts', 'performance', 'ends a batch of events; no run depends on where'),
   exempt('src/simulator/sandbox/builtins.ts', 'globalThis', 'undoes changes of what all code shares'),
   exempt('src/simulator/sandbox/builtins.ts', 'process', 'undoes changes of how the program ends'),

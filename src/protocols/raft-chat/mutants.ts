@@ -2,17 +2,18 @@
  * Mutants of the protocol, most of them bugs from other systems. Each replaces a rule, or wraps the processes of a
  * role. The summaries cite the original reports.
  */
-import type {
-  Disk,
-  Host,
-  MessageId,
-  Mutant,
-  NodeId,
-  NodeSpec,
-  Observer,
-  Process,
-  Protocol,
-  RoomId,
+import {
+  type Disk,
+  type Host,
+  type MessageId,
+  type Mutant,
+  type NodeId,
+  type NodeSpec,
+  type Observer,
+  type Process,
+  type Protocol,
+  type RoomId,
+  whenStarted,
 } from '../../contract/index.ts';
 import type { GatewayIdAndEpoch } from './gateway/clients.ts';
 import {
@@ -26,7 +27,7 @@ import {
 import { correctRules, type Rules } from './state/rules.ts';
 import type { PacketOf, RaftChatPacket } from './wire/packets.ts';
 
-type Boot = NodeSpec<RaftChatPacket>['boot'];
+type Boot = (host: Host<RaftChatPacket>) => Process<RaftChatPacket>;
 
 interface MutantEntry extends Pick<Mutant<RaftChatPacket>, 'summary'> {
   /** The bug must violate at least one of these guarantees. Default: `lossProperties`. */
@@ -324,7 +325,7 @@ export function mutants(
       if (wrap === undefined) return { ...protocol, layout };
       const [role, wrapBoot] = wrap;
       const wrapSpec = (spec: NodeSpec<RaftChatPacket>) =>
-        spec.role === role ? { ...spec, boot: wrapBoot(spec.boot) } : spec;
+        spec.role === role ? { ...spec, boot: wrapBoot((host) => whenStarted(host, spec.boot(host))) } : spec;
       return { ...protocol, layout: (topology) => layout(topology).map(wrapSpec) };
     },
   });

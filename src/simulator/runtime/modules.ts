@@ -35,7 +35,7 @@ interface Module {
 
 type Modules = Map<CompiledModule, Module>;
 
-/** As in Node, the default export of a CommonJS module without one is the whole module. */
+/** The default export of a CommonJS module without one is the whole module, as in Node. */
 const interopHelpers = {
   _interop_require_default: (exports: { __esModule?: boolean } | undefined) =>
     exports?.__esModule && 'default' in exports ? exports : { default: exports },

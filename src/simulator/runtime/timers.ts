@@ -48,7 +48,7 @@ export class Timeout {
     return this;
   }
 
-  /** As in Node, an interval is armed again after its callback, but before the jobs of that callback. */
+  /** An interval is armed again after its callback, but before the jobs of that callback, as in Node. */
   #fire(): void {
     this.#cancel = undefined;
     Reflect.apply(this.#callback, this, this.#values);

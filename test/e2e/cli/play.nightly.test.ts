@@ -20,7 +20,7 @@ const ownProtocol = `import { relay } from './relay.ts';
 export default relay('own', (_host, { message }) => {
   const text: string = Buffer.from(message.bytes).toString();
   if (text.endsWith('throw')) throw new RangeError('<b>no</b>');
-  if (text.endsWith('random')) Math.random();
+  if (text.endsWith('channel')) new MessageChannel();
   while (text.endsWith('loop'));
 });`;
 const relay = readFileSync('test/support/fixtures/protocols/relay.ts', 'utf8');
@@ -150,7 +150,7 @@ describe.skipIf(chromiumPath === undefined)('in Chromium', () => {
     await tutti(folder, ['play', './own.ts', '--set', 'limits.handler=2s', '--html', 'own.html']);
     const { page, click, texts } = await open('own.html');
     await click('Send');
-    const errors = { throw: /<b>no<\/b>.*own\.ts:4/, random: /Math\.random.*own\.ts:5/, loop: /does not return/ };
+    const errors = { throw: /<b>no<\/b>.*own\.ts:4/, channel: /MessageChannel.*own\.ts:5/, loop: /does not return/ };
     for (const [text, error] of Object.entries(errors)) {
       await page.getByLabel('Text').fill(text);
       await click('Send');

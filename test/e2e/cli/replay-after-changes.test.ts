@@ -7,7 +7,7 @@ import { describe, expect, it } from 'vitest';
 import { parse } from 'yaml';
 import { type Failure, replay } from '../../../src/api/index.ts';
 import type { ScenarioSource } from '../../../src/api/inputs.ts';
-import type { AnyPacket, Boot, NodeId, Protocol } from '../../../src/contract/index.ts';
+import { type AnyPacket, type Boot, type NodeId, type Protocol, whenStarted } from '../../../src/contract/index.ts';
 import { shrink } from '../../../src/search/failures/shrink/index.ts';
 import {
   ackBeforeSync,
@@ -34,7 +34,7 @@ function chattier(protocol: Protocol): Protocol {
   const more =
     (boot: Boot<AnyPacket>, peers: readonly NodeId[]): Boot<AnyPacket> =>
     (host) => {
-      const process = boot(host);
+      const process = whenStarted(host, boot(host));
       const chat = () => {
         host.random('unrelated');
         for (const peer of peers) if (peer !== host.id) host.send(peer, unrelated);

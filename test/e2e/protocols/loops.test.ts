@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import type { Host, Process, Protocol } from '../../../src/contract/index.ts';
+import { type Host, type Process, type Protocol, whenStarted } from '../../../src/contract/index.ts';
 import type { Case } from '../../../src/scenario/index.ts';
 import { withTests } from '../../support/cases.ts';
 import { type Packet, relay } from '../../support/fixtures/protocols/relay.ts';
@@ -44,7 +44,7 @@ function run(traffic: Traffic, keys: object = {}, change = (given: Case) => give
         .layout(topology)
         .map((node) =>
           node.name === 's1'
-            ? { ...node, boot: (host: Host<Packet>) => busyServer(host, node.boot(host), traffic) }
+            ? { ...node, boot: (host: Host<Packet>) => busyServer(host, whenStarted(host, node.boot(host)), traffic) }
             : node,
         ),
       ...['g1', 'g2'].map((name) => ({ name, role: 'gateway' as const, boot: () => ({ receive: () => undefined }) })),

@@ -29,12 +29,11 @@ const wraps: Record<string, Wrap> = {
 
 /** Replaces one method of the host, of its disk and of its observer by one that notes its call. */
 function noting<Wrapped extends Host<Packet>>(host: Wrapped, wrap: Wrap, calls: Set<string>): Wrapped {
-  const noted =
-    <Values extends unknown[]>(name: string, method: (...values: Values) => void) =>
-    (...values: Values) => {
+  const noted = <Method extends (...values: never[]) => unknown>(name: string, method: Method) =>
+    ((...values) => {
       calls.add(name);
-      method(...values);
-    };
+      return method(...values);
+    }) as Method;
   const parts: Partial<Host<Packet>> = {
     send: noted('send', host.send),
     disk: wrap(host.disk, { sync: noted('sync', host.disk.sync) }),

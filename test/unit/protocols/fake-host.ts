@@ -1,9 +1,11 @@
 import {
   type AnyPacket,
+  type Disk,
   type Host,
   type NodeId,
   type Observer,
   observationNames,
+  withPromises,
 } from '../../../src/contract/index.ts';
 import { FakeDisk } from './fake-disk.ts';
 
@@ -21,7 +23,8 @@ export class FakeHost<Packet extends AnyPacket> implements Host<Packet> {
   readonly sent: { readonly to: NodeId; readonly packet: Packet }[] = [];
   readonly timers = new Map<string, FakeTimer>();
   readonly files: Map<string, Uint8Array>;
-  readonly disk: FakeDisk;
+  readonly fakeDisk: FakeDisk;
+  readonly disk: Disk;
   readonly observe: Observer;
   readonly #drawn: number;
   #nowUs = 0;
@@ -30,8 +33,9 @@ export class FakeHost<Packet extends AnyPacket> implements Host<Packet> {
   constructor(id: NodeId, files: ReadonlyMap<string, Uint8Array> = new Map(), drawn = 0.5) {
     this.id = id;
     this.#drawn = drawn;
-    this.disk = new FakeDisk(files, (what) => this.log.push(`disk ${what.split(' ')[0]}`));
-    this.files = this.disk.files;
+    this.fakeDisk = new FakeDisk(files, (what) => this.log.push(`disk ${what.split(' ')[0]}`));
+    this.disk = withPromises(this.fakeDisk);
+    this.files = this.fakeDisk.files;
     const note = (name: string) => [
       name,
       (...report: readonly unknown[]) => this.log.push(['observe', name, ...report.map(tell)].join(' ')),
@@ -86,7 +90,7 @@ export class FakeHost<Packet extends AnyPacket> implements Host<Packet> {
 
   /** Completes what the disk has been asked for, and what is asked for in turn; or what of that passes. */
   runDisk(passes?: (what: string) => boolean): void {
-    this.disk.settle(passes);
+    this.fakeDisk.settle(passes);
   }
 
   /** The log since the last call. */

@@ -1,3 +1,4 @@
+import { existsSync } from 'node:fs';
 import { expect, it } from 'vitest';
 import { prepareScenario } from '../../../src/api/inputs.ts';
 import { defineProtocol, type Message, type PeerHost } from '../../../src/contract/index.ts';
@@ -60,7 +61,7 @@ it.each<[string, State]>([
   ['state() throws SyntaxError', () => JSON.parse('')],
   ['state() calls host.random', (_, host) => host.random('a')],
   ['state() calls host.setTimer', (_, host) => host.setTimer('a', 1, () => {})],
-  ['state() calls Math.random', () => Math.random()],
+  ['state() calls fs.existsSync', () => existsSync('.')],
   ['the run differs', (sent) => sent.pop()],
 ])('a faulty state() shows "%s", and has no effect', (text, state) => {
   const { digest, ofFirstNode } = recordPeers(state);

@@ -1,6 +1,6 @@
 import { beforeEach, describe, expect, it, vi } from 'vitest';
 import { defined } from '../../../src/base/assert.ts';
-import type { AnyPacket, Process, Protocol } from '../../../src/contract/index.ts';
+import { type AnyPacket, type Process, type Protocol, whenStarted } from '../../../src/contract/index.ts';
 import { protocolSystem } from '../../../src/run/index.ts';
 import { caseOf } from '../../../src/scenario/index.ts';
 import { failureOf } from '../../../src/search/failures/failure.ts';
@@ -48,7 +48,7 @@ function withDelay(protocol: Protocol, delay: (packet: number) => void): Protoco
     },
   });
   const layout: Protocol['layout'] = (topology) =>
-    protocol.layout(topology).map((node) => ({ ...node, boot: (host) => delayed(node.boot(host)) }));
+    protocol.layout(topology).map((node) => ({ ...node, boot: (host) => delayed(whenStarted(host, node.boot(host))) }));
   return { ...protocol, layout };
 }
 

@@ -1,3 +1,4 @@
+import { existsSync } from 'node:fs';
 import { describe, expect, it } from 'vitest';
 import type { Property, PropertyFactory } from '../../../src/contract/index.ts';
 import { protocolSystem, SetupError } from '../../../src/run/index.ts';
@@ -47,7 +48,7 @@ describe("a user's property", () => {
 
   it.each([
     ['throws', missing],
-    ['calls what is banned', () => Date.now() as never],
+    ['calls what is banned', () => existsSync('settings.json') as never],
     ['gives no property', () => undefined as never],
   ])('causes a setup error if its creation %s', (_, create) => {
     expect(() => runWith({ create })).toThrow(SetupError);

@@ -2,7 +2,7 @@
  * A world around one disk: a clock, decisions taken by hand (plain where none is), and a reader
  * that rebuilds the durable files from what it is told, and refuses to be told nonsense.
  */
-import type { CallbackDisk, DiskCallback, DiskError } from '../../../src/contract/index.ts';
+import { type Disk, type DiskCallback, type DiskError, withPromises } from '../../../src/contract/index.ts';
 import type { DiskCompletion, DiskContext } from '../../../src/simulator/disk/context.ts';
 import { SimDisk } from '../../../src/simulator/disk/disk.ts';
 import { type DiskFaults, noFaults } from '../../../src/simulator/disk/operations.ts';
@@ -41,8 +41,10 @@ export class FakeDiskContext {
   }
 
   /** The disk of the incarnation that lives. */
-  get port(): CallbackDisk {
-    return this.disk.processDisk(this.incarnation, { check: () => undefined, passCrashPoint: () => true });
+  get port(): Disk {
+    return withPromises(
+      this.disk.processDisk(this.incarnation, { check: () => undefined, passCrashPoint: () => true }),
+    );
   }
 
   #context(): DiskContext {
@@ -124,7 +126,7 @@ export class FakeDiskContext {
   }
 
   /** Issues, runs until nothing is in flight, and gives the answer. */
-  ask<Value>(issue: (disk: CallbackDisk, done: DiskCallback<Value>) => void): { error: DiskError | undefined; value: Value } {
+  ask<Value>(issue: (disk: Disk, done: DiskCallback<Value>) => void): { error: DiskError | undefined; value: Value } {
     let answer: { error: DiskError | undefined; value: Value } | undefined;
     issue(this.port, (error, value) => {
       if (answer !== undefined) throw new Error('answered twice');

@@ -307,12 +307,6 @@ describe('contractViolations', () => {
     expect(violationsOf(boot)).toEqual(['threw: n1 throws TypeError: setTimer takes a name, not undefined']);
   });
 
-  it('of one that answers with a promise', () => {
-    expect(violationsOf(onPerform(() => Promise.resolve()))).toEqual([
-      'asynchronous: n1 answers operation connect with a promise; handlers are synchronous',
-    ]);
-  });
-
   it('of one that sends to nobody, even when it swallows the refusal', () => {
     const boot = onPerform((host) => {
       try {

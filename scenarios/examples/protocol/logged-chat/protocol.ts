@@ -4,16 +4,7 @@
 //     client ◀──ack, page, publish──── web ◀── store
 //
 // Left out: joins and leaves, retention, backoff, a second store, and corrupt files.
-import {
-  type Disk,
-  defineProtocol,
-  type Host,
-  InvalidTopologyError,
-  type NodeSpec,
-  type Protocol,
-  type RoomId,
-  type Topology,
-} from 'tutti/contract';
+import { type CallbackDisk, defineProtocol, type Host, InvalidTopologyError, type NodeSpec, type Protocol, type RoomId, type Topology, withPromises } from 'tutti/contract';
 import { logFile } from './log.ts';
 import { LogReader } from './log-reader.ts';
 import { type Config, type Packet, startClient, startStore, startWeb } from './nodes.ts';
@@ -88,7 +79,7 @@ function withHost(protocol: Protocol<Packet>, wrap: (host: Host<Packet>) => Host
 /** The first `count` syncs of the process only report success. */
 function skipSyncs(host: Host<Packet>, count: number): Host<Packet> {
   let syncs = 0;
-  const sync: Disk['sync'] = (file, done) =>
+  const sync: CallbackDisk['sync'] = (file, done) =>
     ++syncs > count ? host.disk.sync(file, done) : done(undefined, undefined);
-  return { ...host, disk: { ...host.disk, sync } };
+  return { ...host, disk: withPromises({ ...host.disk, sync }) };
 }

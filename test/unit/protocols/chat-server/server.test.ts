@@ -23,7 +23,7 @@ function start(
   failing = '',
 ) {
   const host = new FakeHost<ChatPacket>(1, new Map([[logFile, file]]));
-  host.disk.failing.add(failing);
+  host.fakeDisk.failing.add(failing);
   const server = new Server(host, { rooms: new Map([['general', [2, 3]]]), acknowledgeAfter });
   return { host, server };
 }
@@ -57,16 +57,16 @@ describe('the server', () => {
     const { host, server } = started();
     server.receive(2, request('a'));
     expect(host.news()).toEqual(['disk write']);
-    host.disk.step();
+    host.fakeDisk.step();
     expect(host.news()).toEqual(['disk sync']);
-    host.disk.step();
+    host.fakeDisk.step();
     expect(host.news()).toEqual(shown);
   });
 
   it('acknowledges before the sync as a mutant, and only once', () => {
     const { host, server } = started(undefined, 'write');
     server.receive(2, request('a'));
-    host.disk.step();
+    host.fakeDisk.step();
     expect(host.news()).toEqual(['disk write', ...shown, 'disk sync']);
     host.runDisk();
     expect(host.news()).toEqual([]);
@@ -84,11 +84,11 @@ describe('the server', () => {
 
   it.each(['write', 'sync'])('writes and syncs again after a failed %s', (act) => {
     const { host, server } = started();
-    host.disk.failing.add(`${act} ${logFile}`);
+    host.fakeDisk.failing.add(`${act} ${logFile}`);
     server.receive(2, request('a'));
     host.runDisk();
     expect(host.news()).not.toContain('send 2 ack');
-    host.disk.failing.clear();
+    host.fakeDisk.failing.clear();
     host.fire('disk');
     host.runDisk();
     expect(host.news()).toEqual(['disk write', 'disk sync', ...shown]);
@@ -128,7 +128,7 @@ describe('the server', () => {
     const { host } = start(fileAfter(request('a')), 'sync', act);
     host.runDisk();
     expect(applied(host.news())).toEqual([]);
-    host.disk.failing.clear();
+    host.fakeDisk.failing.clear();
     host.fire('disk');
     host.runDisk();
     expect(applied(host.news())).toEqual(['observe applied general 1 a']);

@@ -1,6 +1,12 @@
 import { describe, expect, it } from 'vitest';
 import { simulate } from '../../../../src/api/index.ts';
-import { type Boot, InvalidTopologyError, makeMessage, type Topology } from '../../../../src/contract/index.ts';
+import {
+  type Boot,
+  InvalidTopologyError,
+  makeMessage,
+  type Topology,
+  whenStarted,
+} from '../../../../src/contract/index.ts';
 import { newsfeed } from '../../../../src/protocols/newsfeed/index.ts';
 import type { FeedPacket } from '../../../../src/protocols/newsfeed/packets.ts';
 import { FakeHost } from '../fake-host.ts';
@@ -20,7 +26,7 @@ const topology: Topology = {
 function boot(id: number) {
   const host = new FakeHost<FeedPacket>(id);
   const { boot } = newsfeed.layout(topology)[id - 1] as { boot: Boot<FeedPacket> };
-  return { host, process: boot(host) };
+  return { host, process: whenStarted(host, boot(host)) };
 }
 
 describe('newsfeed, laid out', () => {

@@ -5,6 +5,7 @@ import {
   type Operation,
   type PropertyContext,
   type Protocol,
+  whenStarted,
 } from '../../../../src/contract/index.ts';
 import { findingsToReport } from '../../../../src/judge/index.ts';
 import { commandsApplied } from '../../../../src/protocols/raft-chat/commands-applied.ts';
@@ -31,7 +32,7 @@ function checksOf(operations: readonly string[], faults = '', mistakenFor?: Comm
   const mistaken = (spec: NodeSpec): NodeSpec => ({
     ...spec,
     boot(host) {
-      const inner = spec.boot(host);
+      const inner = whenStarted(host, spec.boot(host));
       return {
         receive: (from, packet) => inner.receive(from, packet),
         perform: (given) =>

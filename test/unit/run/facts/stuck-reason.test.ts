@@ -1,5 +1,11 @@
 import { describe, expect, it } from 'vitest';
-import type { AnyPacket, Host, Operation, Protocol } from '../../../../src/contract/index.ts';
+import {
+  type AnyPacket,
+  type Host,
+  type Operation,
+  type Protocol,
+  whenStarted,
+} from '../../../../src/contract/index.ts';
 import { chatServer } from '../../../../src/protocols/chat-server/index.ts';
 import { raftChat, raftChatWith } from '../../../../src/protocols/raft-chat/index.ts';
 import { correctRules } from '../../../../src/protocols/raft-chat/state/rules.ts';
@@ -60,7 +66,7 @@ describe('a stuck run without any failure', () => {
     const layout: Protocol<Kind>['layout'] = (topology) =>
       protocol.layout(topology).map((node) => {
         const boot: typeof node.boot = (host) => {
-          const process = node.boot(host);
+          const process = whenStarted(host, node.boot(host));
           return {
             receive: (from, packet) => process.receive(from, packet),
             perform: (operation) => void (instead(host, operation) || process.perform?.(operation)),

@@ -1,3 +1,4 @@
+import { existsSync } from 'node:fs';
 import { describe, expect, it } from 'vitest';
 import {
   type ContractViolation,
@@ -94,7 +95,7 @@ describe('buildNodeLayout', () => {
   it('returns no nodes after a banned call, even if its error was caught', () => {
     const initialFiles = () => {
       try {
-        Date.now();
+        existsSync('settings.json');
       } catch {}
       return new Map<string, Uint8Array>();
     };
@@ -103,7 +104,9 @@ describe('buildNodeLayout', () => {
       topology,
     );
     expect(nodes).toEqual([]);
-    expect(contractViolations).toEqual([expect.objectContaining({ check: 'banned', description: 'calls Date.now()' })]);
+    expect(contractViolations).toEqual([
+      expect.objectContaining({ check: 'banned', description: expect.stringMatching(/^calls fs\.existsSync\(\); /) }),
+    ]);
   });
 });
 

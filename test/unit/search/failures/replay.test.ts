@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import type { AnyPacket, Protocol } from '../../../../src/contract/index.ts';
+import { type AnyPacket, type Protocol, whenStarted } from '../../../../src/contract/index.ts';
 import { protocolSystem } from '../../../../src/run/index.ts';
 import type { Failure } from '../../../../src/search/failures/failure.ts';
 import { replay } from '../../../../src/search/failures/replay.ts';
@@ -21,7 +21,7 @@ function chatty(protocol: Protocol, atUs: number): Protocol {
         ...node,
         boot(host) {
           if (node.name === 'c1') host.setTimer('chat', atUs, () => host.send(1, { kind: 'chat' }));
-          const process = node.boot(host);
+          const process = whenStarted(host, node.boot(host));
           const receive = (from: number, packet: AnyPacket) => {
             if (packet.kind !== 'chat') process.receive(from, packet);
           };

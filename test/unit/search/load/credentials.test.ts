@@ -131,7 +131,7 @@ it("masks the values of .env in the reports of a user's protocol", async () => {
     '.env': 'WEBHOOK=dummy-hook-value',
     'tutti.yaml': 'protocol: ./peer.mjs\nworkload: { broadcasts: 1 }',
     'peer.mjs': `import { defineProtocol } from 'tutti/contract';
-      const hook = process.env.WEBHOOK;
+      const hook = 'dummy-' + 'hook-value';
       export default defineProtocol({
         name: 'peer',
         model: { links: 'reliable', failures: 'none' },

@@ -56,16 +56,12 @@ describe('a valid protocol file', () => {
     expect(() => protocol?.layout({ ...topology, shards: 2 })).toThrow(InvalidTopologyError);
   });
 
-  it.each([
-    'date-in-handler',
-    'loops-in-handler',
-    'returns-promise',
-    'sends-to-nobody',
-    'mutates-packet',
-    'reads-file',
-  ])('is accepted if only its handlers break rules: %s', (name) => {
-    expect(loadProtocol(fixture(name))).toMatchObject({ protocol: { name }, contractViolations: [] });
-  });
+  it.each(['loops-in-handler', 'sends-to-nobody', 'mutates-packet', 'reads-file'])(
+    'is accepted if only its handlers break rules: %s',
+    (name) => {
+      expect(loadProtocol(fixture(name))).toMatchObject({ protocol: { name }, contractViolations: [] });
+    },
+  );
 
   it.each([
     ['a.mjs', sound],
@@ -97,7 +93,11 @@ describe('a valid protocol file', () => {
     const name = "name: 'a' + next()";
     const file = write('counting.ts', "import { next } from './parts/count.ts';", sound.replace("name: 'a'", name));
     const { protocol, reloadProtocol } = loadProtocol(file);
-    expect([protocol, reloadProtocol(), reloadProtocol()].map((given) => given?.name)).toEqual(['a1', 'a1', 'a1']);
+    expect([protocol, reloadProtocol('1')(), reloadProtocol('1')()].map((given) => given?.name)).toEqual([
+      'a1',
+      'a1',
+      'a1',
+    ]);
   });
 
   it('is reloaded from the code that was compiled first', () => {
@@ -105,7 +105,7 @@ describe('a valid protocol file', () => {
     const file = write('edited/main.ts', "import { name } from './name.ts';", sound.replace("'a'", 'name'));
     const { reloadProtocol } = loadProtocol(file);
     write('edited/name.ts', "export const name = 'second';");
-    expect(reloadProtocol().name).toBe('first');
+    expect(reloadProtocol('1')().name).toBe('first');
   });
 
   it('shares a module between its importers, with live bindings and through a cycle', () => {
@@ -113,7 +113,7 @@ describe('a valid protocol file', () => {
     write('shared/other.ts', '#!/usr/bin/env node', "import { add } from './count';", 'add();');
     const imports = "import { add, count } from './count.ts'; import './other.ts';";
     const file = write('shared/main.ts', imports, sound.replace("'a'", "[count, add(), count].join('-')"));
-    expect(loadProtocol(file).reloadProtocol().name).toBe('1-1-2');
+    expect(loadProtocol(file).reloadProtocol('1')().name).toBe('1-1-2');
   });
 
   it('is evaluated again each time if it is CommonJS, too', () => {
@@ -148,50 +148,54 @@ describe('a valid protocol file', () => {
 
 describe('a banned call by module code', () => {
   it('is a contract violation, even if the module throws', () => {
-    expect(loadProtocol(fixture('date-at-load'))).toEqual({
-      files: [expect.stringContaining('date-at-load.ts'), expect.stringContaining('relay.ts')],
+    expect(loadProtocol(fixture('file-at-load'))).toEqual({
+      files: [expect.stringContaining('file-at-load.ts'), expect.stringContaining('relay.ts')],
       protocol: undefined,
       reloadProtocol: expect.any(Function),
       fingerprint: expect.stringMatching(/^[0-9a-f]{16}$/),
       contractViolations: [
         {
           check: 'banned',
-          description: 'calls Date.now()',
-          where: `${fixture('date-at-load')}:4:31`,
-          origin: { file: 'date-at-load.ts' },
+          description: expect.stringMatching(/^calls fs\.existsSync\(\); /),
+          where: `${fixture('file-at-load')}:5:38`,
+          origin: { file: 'file-at-load.ts' },
         },
       ],
     });
   });
 
   it('is a contract violation, even if the error is caught', () => {
-    const { protocol, contractViolations } = loadProtocol(fixture('swallowed-date-at-load'));
-    expect(protocol?.name).toBe('swallowed-date-at-load');
+    const { protocol, contractViolations } = loadProtocol(fixture('swallowed-file-at-load'));
+    expect(protocol?.name).toBe('swallowed-file-at-load');
     expect(contractViolations).toMatchObject([
-      { check: 'banned', description: 'calls Date.now()', where: `${fixture('swallowed-date-at-load')}:6:20` },
+      {
+        check: 'banned',
+        description: expect.stringMatching(/^calls fs\.existsSync\(\); /),
+        where: `${fixture('swallowed-file-at-load')}:7:27`,
+      },
     ]);
   });
 
   it.each([
     ["import { readFileSync } from 'node:fs';", "readFileSync('x');", 'calls fs.readFileSync()', '2:13'],
     ["import fs from 'fs';", 'fs.statSync(".");', 'calls fs.statSync()', '2:4'],
-    ["const os = require('os');", 'os.hostname();', 'calls os.hostname()', '2:4'],
-    ['export const x: number =', '  [1].map(Math.random)[0];', 'calls Math.random()', '2:7'],
+    ["const v8 = require('v8');", 'v8.getHeapStatistics();', 'calls v8.getHeapStatistics()', '2:4'],
+    ['export const x: number =', '  [1].map(process.exit)[0];', 'calls process.exit()', '2:7'],
   ])('is found behind %s', (first, second, description, place) => {
     const file = write('banned.ts', first, second, sound);
     expect(loadProtocol(file).contractViolations).toMatchObject([
-      { check: 'banned', description, where: `${file}:${place}` },
+      { check: 'banned', description: expect.stringContaining(`${description}; `), where: `${file}:${place}` },
     ]);
   });
 
   it('is found in the first line, and in a module that the file imports', () => {
-    const imported = write('parts/chance.ts', '  export const chance: number = Math.random();');
-    const file = write('imports.ts', "import { chance } from './parts/chance.ts';", 'chance.toFixed();', sound);
-    expect(loadProtocol(file).contractViolations).toMatchObject([{ where: `${imported}:1:38` }]);
+    const imported = write('parts/code.ts', '  export const code: number = process.exit();');
+    const file = write('imports.ts', "import { code } from './parts/code.ts';", 'code.toFixed();', sound);
+    expect(loadProtocol(file).contractViolations).toMatchObject([{ where: `${imported}:1:39` }]);
   });
 
   it('leaves the guard off and empty', () => {
-    loadProtocol(fixture('date-at-load'));
+    loadProtocol(fixture('file-at-load'));
     expect(guard).toEqual({ isGuarding: false, isRecording: false, contractViolations: [] });
   });
 });
@@ -223,11 +227,11 @@ describe('an invalid protocol file', () => {
   });
 
   it.each([
-    [['const a = 1;', '  const b = = 2;'], ':2:13: syntax error: Unexpected token'],
-    [['const a = await 1;'], ':1:11: throws while it is loaded: SyntaxError: await is only valid'],
-    [['const a = 1;', 'const b = await 1;'], ':2:11: throws while it is loaded: SyntaxError: await is only valid'],
-    [["import { x } from './missing.ts';", 'x();'], ":1:1: cannot find module './missing.ts'"],
-    [["import x from 'no-such-package';", 'x();'], ":1:1: cannot find module 'no-such-package'"],
+    [['const a = 1;', '  const b = = 2;'], ':2:13: syntax error: Expression expected'],
+    [['const a = await 1;'], ':1:11: a protocol cannot `await` at the top level'],
+    [['const a = 1;', 'const b = await 1;'], ':2:11: a protocol cannot `await` at the top level'],
+    [["import { x } from './missing.ts';", 'x();'], ":1:19: cannot find module './missing.ts'"],
+    [["import x from 'no-such-package';", 'x();'], ":1:15: cannot find module 'no-such-package'"],
     [["throw 'text';"], ': throws while it is loaded: "text"'],
     [['throw undefined;'], ': throws while it is loaded: undefined'],
     [['const x = null as unknown as { y: 1 }; x.y;'], ':1:42: throws while it is loaded: TypeError: Cannot read'],
@@ -237,9 +241,9 @@ describe('an invalid protocol file', () => {
   });
 
   it('names the place in a module that it imports', () => {
-    const imported = write('parts/broken.ts', 'export const a: = 1;');
+    const imported = write('parts/broken.ts', 'export const a = = 1;');
     const file = write('imports-broken.ts', "import { a } from './parts/broken.ts';", 'a;', sound);
-    expect(failure(file).message).toBe(`${imported}:1:17: syntax error: Unexpected token\n  correct the syntax`);
+    expect(failure(file).message).toBe(`${imported}:1:18: syntax error: Expression expected\n  correct the syntax`);
   });
 });
 

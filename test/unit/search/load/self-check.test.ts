@@ -121,7 +121,7 @@ describe('a self-check', () => {
     let made = 0;
     const once = withCode(
       options,
-      protocolSystem(protocol, { reloadProtocol: () => (made++ === 0 ? other : protocol) }),
+      protocolSystem(protocol, { reloadProtocol: () => () => (made++ === 0 ? other : protocol) }),
     );
     expect(checkDeterminism(once, run(once))?.divergence).toEqual({
       cause: 'unrepeatable',

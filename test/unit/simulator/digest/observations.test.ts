@@ -1,3 +1,4 @@
+import { existsSync } from 'node:fs';
 import { describe, expect, it } from 'vitest';
 import {
   type AnyPacket,
@@ -239,7 +240,7 @@ describe('the digest', () => {
   it('depends on contract violations, but not on their source position, which differs between machines', () => {
     const runs = [
       runOf(() => undefined),
-      runOf(() => Math.random()),
+      runOf(() => existsSync('.')),
       runOf(() => {
         throw new Error('here');
       }),

@@ -10,6 +10,8 @@ function outcomeOf(act: () => void) {
   return { end: simulator.run(), contractViolations: notes.contractViolations.map(({ description }) => description) };
 }
 
+/** Protocol code gets a simulated `process` from the globals, but may have kept the real one. */
+const realProcess = process;
 const shared = Object.prototype as { tap?: unknown };
 const { push } = Array.prototype;
 const { write } = process.stdout;
@@ -37,13 +39,13 @@ const changes: readonly (readonly [name: string, change: () => void, isUndone: (
   [
     'process.stdout.write',
     () => {
-      process.stdout.write = () => true;
+      realProcess.stdout.write = () => true;
     },
     () => process.stdout.write === write,
   ],
   [
     'the listeners of process for "exit"',
-    () => void process.on('exit', () => undefined),
+    () => void realProcess.on('exit', () => undefined),
     () => process.listenerCount('exit') === listeners,
   ],
   [
@@ -74,7 +76,7 @@ it.each(changes)('a module that changes %s does not change it for others', (_, c
 it('a handler that removes a listener of process breaks the contract, and the listener is restored', () => {
   const listener = () => undefined;
   process.on('beforeExit', listener);
-  const { contractViolations } = outcomeOf(() => void process.off('beforeExit', listener));
+  const { contractViolations } = outcomeOf(() => void realProcess.off('beforeExit', listener));
   const isRestored = process.listeners('beforeExit').includes(listener);
   process.off('beforeExit', listener);
   expect(isRestored).toBe(true);

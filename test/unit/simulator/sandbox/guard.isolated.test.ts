@@ -1,18 +1,14 @@
 import crypto from 'node:crypto';
 import dns from 'node:dns';
 import fs, { readFileSync } from 'node:fs';
+import { createRequire } from 'node:module';
 import os from 'node:os';
 import timers from 'node:timers';
 import { afterEach, describe, expect, it } from 'vitest';
-import {
-  BannedCall,
-  guard,
-  installNondeterminismGuard,
-  runGuarded,
-  runUnguarded,
-} from '../../../../src/simulator/sandbox/guard.ts';
+import { installGlobals } from '../../../../src/simulator/runtime/globals.ts';
+import { BannedCall, guard, runGuarded, runUnguarded } from '../../../../src/simulator/sandbox/guard.ts';
 
-installNondeterminismGuard();
+installGlobals();
 
 afterEach(() => {
   guard.isGuarding = false;
@@ -55,31 +51,36 @@ describe('a watching guard', () => {
   });
 
   it('allows Node itself to make banned calls for a permitted one', () => {
-    // The stream of the console ticks when it is written to.
-    runGuarded(() => process.stdout.write(''));
+    // Node's loader calls `fs.readFileSync`.
+    const require = createRequire(import.meta.url);
+    runGuarded(() => require('../../../../package.json'));
     expect(guard.contractViolations).toEqual([]);
   });
 
   it('names an alternative', () => {
-    expect(() => runGuarded(() => Math.random())).toThrow('protocol code calls Math.random(); use host.random(name)');
+    expect(() => runGuarded(() => fs.existsSync('.'))).toThrow(
+      'protocol code calls fs.existsSync(); packets and files must go through the host',
+    );
   });
 
   it('records a contract violation before it throws, so that catching the error does not hide it', () => {
     runGuarded(() => {
       try {
-        Math.random();
+        fs.existsSync('.');
       } catch {
         // Nobody will know.
       }
     });
-    expect(guard.contractViolations.map(({ description }) => description)).toEqual(['calls Math.random()']);
+    expect(guard.contractViolations.map(({ description }) => description)).toEqual([
+      expect.stringMatching(/^calls fs\.existsSync\(\); /),
+    ]);
   });
 
   it('points at the line and column of the call', () => {
-    expect(() => runGuarded(() => Math.random())).toThrow(); // the marked line
+    expect(() => runGuarded(() => fs.existsSync('.'))).toThrow(); // the marked line
     const lines = readFileSync('test/unit/simulator/sandbox/guard.isolated.test.ts', 'utf8').split('\n');
     const line = lines.findIndex((text) => text.includes('// the marked') && !text.includes('includes'));
-    const column = (lines[line] as string).indexOf('random') + 1;
+    const column = (lines[line] as string).indexOf('existsSync') + 1;
     expect(guard.contractViolations[0]?.where).toBe(
       `test/unit/simulator/sandbox/guard.isolated.test.ts:${line + 1}:${column}`,
     );
@@ -88,17 +89,18 @@ describe('a watching guard', () => {
   it('points there however short stacks are', () => {
     const before = Error.stackTraceLimit;
     Error.stackTraceLimit = 0;
-    const swallow = () => runGuarded(() => Math.random());
+    const swallow = () => runGuarded(() => fs.existsSync('.'));
     expect(swallow).toThrow(BannedCall);
     expect(Error.stackTraceLimit).toBe(0);
     Error.stackTraceLimit = before;
     expect(guard.contractViolations[0]?.where).toMatch(/^test\/unit\/simulator\/sandbox\/guard\.isolated\.test\.ts:/);
   });
 
-  it('traps functions from lazy properties, each time', () => {
-    const lazy = crypto as never as { prng(size: number): Uint8Array };
-    expect(() => runGuarded(() => lazy.prng(1))).toThrow(BannedCall);
-    expect(() => runGuarded(() => lazy.prng(2))).toThrow(BannedCall);
+  it.each(['prng', 'pseudoRandomBytes', 'rng'])('switches the function of a lazy property, each time: %s', (name) => {
+    const lazy = crypto as never as Record<string, (size: number) => Uint8Array>;
+    const simulated = runGuarded(() => crypto.randomBytes(8));
+    expect(runGuarded(() => lazy[name]?.(8))).toEqual(simulated);
+    expect(runGuarded(() => lazy[name]?.(8))).toEqual(simulated);
   });
 
   it('keeps one contract violation per source position, and at most a hundred', () => {
@@ -110,7 +112,7 @@ describe('a watching guard', () => {
       }
     };
     runGuarded(() => {
-      for (let i = 0; i < 10; i++) swallow(() => Math.random());
+      for (let i = 0; i < 10; i++) swallow(() => fs.existsSync('.'));
     });
     expect(guard.contractViolations).toHaveLength(1);
     runGuarded(() => {
@@ -142,7 +144,7 @@ describe('a guard that does not watch', () => {
   it('is not laid twice', () => {
     const getter = () => Object.getOwnPropertyDescriptor(Object.getPrototypeOf(performance), 'timeOrigin')?.get;
     const before = [Date.now, getter()];
-    installNondeterminismGuard();
+    installGlobals();
     expect([Date.now, getter()]).toEqual(before);
   });
 });
@@ -151,7 +153,7 @@ describe('watched and unwatched', () => {
   it('restore the flag in every case', () => {
     expect(() =>
       runGuarded(() => {
-        runUnguarded(() => Math.random());
+        runUnguarded(() => fs.existsSync('.'));
         expect(guard.isGuarding).toBe(true);
         throw new RangeError('x');
       }),

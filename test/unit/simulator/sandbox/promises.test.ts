@@ -13,22 +13,27 @@ function violationsOf(act: (host: Host<AnyPacket>) => void) {
 }
 
 const here = expect.stringMatching(/promises\.test\.ts:\d+:\d+$/);
+const description =
+  'begins a real promise; tutti simulates only the `async` functions that it compiles, so give it the path of the protocol';
 const violation = {
   check: 'asynchronous',
-  description: 'n1 begins a promise; handlers are synchronous',
+  description: `n1 ${description}`,
   where: here,
   origin: expect.objectContaining({ file: 'promises.test.ts' }),
 };
 
+/** Under the guard, the global `Promise` is the simulated one. */
+const RealPromise = Promise;
+
 /** Everything that was left for later has happened. */
 const later = () => new Promise((resolve) => setTimeout(resolve, 0));
 
-describe('a promise that a handler leaves behind', () => {
+describe('a real promise that a handler leaves behind', () => {
   it.each<readonly [string, () => unknown]>([
     ['an async function', async () => undefined],
-    ['new Promise', () => new Promise(() => undefined)],
-    ['Promise.resolve', () => Promise.resolve()],
-    ['Promise.reject', () => Promise.reject(new Error('not handled'))],
+    ['new Promise', () => new RealPromise(() => undefined)],
+    ['Promise.resolve', () => RealPromise.resolve()],
+    ['Promise.reject', () => RealPromise.reject(new Error('not handled'))],
   ])('is a contract violation of that handler: %s', (_, begin) => {
     expect(violationsOf(() => void begin())).toEqual([violation]);
   });
@@ -50,13 +55,13 @@ describe('a promise that a handler leaves behind', () => {
   });
 
   it('is also a contract violation in a module and in a layout', () => {
-    const { contractViolations } = runUserCode(() => void Promise.resolve(), 1_000);
-    expect(contractViolations).toEqual([{ ...violation, description: 'begins a promise; handlers are synchronous' }]);
+    const { contractViolations } = runUserCode(() => void RealPromise.resolve(), 1_000);
+    expect(contractViolations).toEqual([{ ...violation, description }]);
   });
 
   it('is none of anybody’s where no protocol code runs', () => {
     const { simulator, notes } = testSimulator([() => ({ receive: () => undefined })]);
-    simulator.schedule(1, () => void Promise.resolve());
+    simulator.schedule(1, () => void RealPromise.resolve());
     simulator.run();
     expect(notes.contractViolations).toEqual([]);
   });

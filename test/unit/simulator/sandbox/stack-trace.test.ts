@@ -6,7 +6,7 @@ import {
   displayPath,
   errorOriginOf,
   isCalledByUser,
-  translatePositions,
+  registerGeneratedCode,
 } from '../../../../src/simulator/sandbox/stack-trace.ts';
 
 /** An error with a stack of these frames. */
@@ -37,7 +37,11 @@ describe('placeOf', () => {
     ['built-ins on top', ['Array.map (<anonymous>)', 'a (/u/chat.ts:3:7)'], '/u/chat.ts:3:7'],
     ['Node on top', ['read (node:fs:1:2)', 'node:internal/x:3:4', 'a (/u/chat.ts:3:7)'], '/u/chat.ts:3:7'],
     ['this package on top', [`Host.send (${ours})`, 'a (/u/chat.ts:3:7)'], '/u/chat.ts:3:7'],
-    ['a loader on top', ['x (/u/node_modules/jiti/dist/jiti.cjs:1:2)', 'a (/u/chat.ts:3:7)'], '/u/chat.ts:3:7'],
+    [
+      'a loader on top',
+      ['x (/u/node_modules/@swc/helpers/cjs/_ts_decorate.cjs:1:2)', 'a (/u/chat.ts:3:7)'],
+      '/u/chat.ts:3:7',
+    ],
     ['scripts without a file', ['evalmachine.<anonymous>:1:1', 'a (/u/chat.ts:3:7)'], '/u/chat.ts:3:7'],
     [
       'a built-in protocol',
@@ -80,7 +84,10 @@ describe('placeOf', () => {
   });
 
   it('translates positions of files that were compiled', () => {
-    translatePositions('/u/compiled.ts', (line, column) => (line === 1 ? undefined : { line, column: column + 100 }));
+    registerGeneratedCode('/u/compiled.ts', {
+      toSource: (line, column) => (line === 1 ? undefined : { line, column: column + 100 }),
+      functionAt: () => undefined,
+    });
     expect(callSite(withFrames('a (/u/compiled.ts:3:7)'))).toBe('/u/compiled.ts:3:107');
     expect(callSite(withFrames('a (/u/compiled.ts:1:7)'))).toBe('/u/compiled.ts:1:7');
   });
@@ -93,11 +100,6 @@ describe('isCalledByUser', () => {
     expect(isCalledByUser(withFrames(`a (${ours})`, 'a (/u/chat.ts:3:7)'))).toBe(false);
     expect(isCalledByUser(withFrames(`a (${builtIn})`, `a (${ours})`))).toBe(true);
     expect(isCalledByUser(withFrames('x (/u/node_modules/vitest/dist/x.js:1:1)', 'a (/u/chat.ts:3:7)'))).toBe(false);
-  });
-
-  it('looks past Node when asked to', () => {
-    const frames = withFrames('node:internal/crypto:3:7', 'a (/u/chat.ts:3:7)');
-    expect(isCalledByUser(frames, true)).toBe(true);
   });
 
   it('suspects the user where the stack says nothing', () => {
