@@ -58,9 +58,15 @@ export const webCryptoFunctions = {
   },
 };
 
+const randomBytes = withCallback((size: number) => randomFillSync(Buffer.alloc(size)));
+
 export const cryptoFunctions = {
   ...webCryptoFunctions,
-  randomBytes: withCallback((size: number) => randomFillSync(Buffer.alloc(size))),
+  randomBytes,
+  // Node has three deprecated names for `randomBytes`.
+  prng: randomBytes,
+  pseudoRandomBytes: randomBytes,
+  rng: randomBytes,
   randomFill: withCallback(randomFillSync),
   randomFillSync,
   randomInt: withCallback(randomInt),
