@@ -11,7 +11,7 @@ import { runUnguarded } from '../../simulator/sandbox/guard.ts';
 import { ownerOfCode, projectLocation } from '../../simulator/sandbox/stack-trace.ts';
 
 /** Reaches below the frames of the simulator, of the contract's helpers, of a wrapper and of a small package. */
-const stackDepth = 18;
+const stackDepth = 24;
 
 /** The script in which the simulator runs. The frames below it belong to the caller of tutti, such as a test. */
 const batchScript = 'tutti-batch';
