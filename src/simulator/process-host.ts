@@ -31,7 +31,7 @@ import { isValidDelivery, type ObservationValidator } from './nodes/observations
 import { ProcessTimers, type Timers } from './nodes/timers.ts';
 import { type Decision, type Decisions, hashText } from './random/index.ts';
 import { RandomSequence } from './runtime/random-sequence.ts';
-import type { Scope, ScopeProcess } from './runtime/scope.ts';
+import type { CodeScope, ScopeProcess } from './runtime/scope.ts';
 import { HostMisuse } from './sandbox/guard.ts';
 
 /** The parts of the simulator that all hosts share. */
@@ -57,7 +57,7 @@ export interface SimulatorServices {
  *
  * Its methods are not bound. A protocol or a machine gets it through `viewOfHost`.
  */
-export class ProcessHost implements Host<AnyPacket>, Observer, Scope, ScopeProcess {
+export class ProcessHost implements Host<AnyPacket>, Observer, CodeScope, ScopeProcess {
   // First the fields that each delivery reads, so that they share a cache line.
   readonly id: NodeId;
   readonly #parts: SimulatorServices;

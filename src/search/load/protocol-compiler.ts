@@ -12,7 +12,7 @@ import { errorAt, InputError } from '../../scenario/errors.ts';
 import { displayPath } from '../../simulator/sandbox/stack-trace.ts';
 
 /** A real cluster keeps its `async` functions, and Node's own modules. */
-export type Target = 'simulation' | 'real';
+export type CompileTarget = 'simulation' | 'real';
 
 export interface CommonJsCode {
   readonly code: string;
@@ -50,7 +50,7 @@ const lowerings = {
 };
 
 /** @throws InputError for a syntax error. */
-export function compileModule(path: string, source: string, target: Target): CommonJsCode {
+export function compileModule(path: string, source: string, target: CompileTarget): CommonJsCode {
   if (path.endsWith('.json'))
     return { code: `module.exports = JSON.parse(${JSON.stringify(source)});`, mappings: undefined, isEsModule: false };
   const withoutShebang = source.replace(/^#!/, '//');
@@ -68,7 +68,7 @@ export function compileModule(path: string, source: string, target: Target): Com
   }
 }
 
-function swcOptionsOf(path: string, target: Target): Options {
+function swcOptionsOf(path: string, target: CompileTarget): Options {
   const compilerOptions = isTypeScript(path) ? tsconfigOf(path)?.config.compilerOptions : undefined;
   return {
     filename: path,

@@ -8,7 +8,7 @@ import { errorAt, InputError } from '../../scenario/errors.ts';
 import { generatedCodeOf } from '../../simulator/runtime/generated-code.ts';
 import {
   type CompiledModule,
-  type Dependency,
+  type ImportedModule,
   moduleParameters,
   providedModuleOf,
 } from '../../simulator/runtime/modules.ts';
@@ -17,7 +17,7 @@ import { programAdvice, refuseCall, runUnguarded } from '../../simulator/sandbox
 import { callLocation, displayPath, registerGeneratedCode } from '../../simulator/sandbox/stack-trace.ts';
 import { publishSourceMap } from './coverage.ts';
 import { namedFunctionsIn } from './named-functions.ts';
-import { type CommonJsCode, compileModule, isInPackage, type Target } from './protocol-compiler.ts';
+import { type CommonJsCode, type CompileTarget, compileModule, isInPackage } from './protocol-compiler.ts';
 import { findImport, shippedImportOf } from './protocol-imports.ts';
 
 const require = createRequire(import.meta.url);
@@ -35,10 +35,10 @@ export class ProtocolFiles {
   readonly sources = new Map<string, string>();
   readonly #modules = new Map<string, CompiledModule>();
   readonly #mainPath: string;
-  readonly #target: Target;
+  readonly #target: CompileTarget;
   readonly #checkFile: (path: string) => void;
 
-  constructor(mainPath: string, target: Target, checkFile: (path: string) => void) {
+  constructor(mainPath: string, target: CompileTarget, checkFile: (path: string) => void) {
     this.#mainPath = mainPath;
     this.#target = target;
     this.#checkFile = checkFile;
@@ -59,14 +59,14 @@ export class ProtocolFiles {
       const { source, run, isEsModule } = scriptAt(path, this.#target);
       const name = moduleNameOf(path, this.#mainPath);
       if (!isShipped) this.sources.set(name, (this.sources.get(name) ?? '') + source);
-      const dependencies = new Map<string, Dependency>();
+      const dependencies = new Map<string, ImportedModule>();
       const find = (specifier: string) => runUnguarded(() => this.#find(specifier, path, isEsModule, isShipped));
       const resolve = (specifier: string) => dependencies.getOrInsertComputed(specifier, find);
       return { name, path, isPackage: isShipped || isPackageOf(path, this.#mainPath), run, resolve };
     });
   }
 
-  #find(specifier: string, importer: string, isEsModule: boolean, isShipped: boolean): Dependency {
+  #find(specifier: string, importer: string, isEsModule: boolean, isShipped: boolean): ImportedModule {
     const provided = providedModuleOf(specifier);
     if (provided !== undefined) return provided;
     const isSimulated = this.#target === 'simulation';
@@ -80,7 +80,7 @@ export class ProtocolFiles {
   }
 }
 
-function loadedByNode(specifier: string): Dependency {
+function loadedByNode(specifier: string): ImportedModule {
   const exports: unknown = require(specifier);
   return { exportsOf: () => exports };
 }
@@ -103,7 +103,7 @@ export function moduleNameOf(path: string, mainPath: string): string {
   return withForwardSlashes(relative(dirname(mainPath), path));
 }
 
-function scriptAt(path: string, target: Target): Script {
+function scriptAt(path: string, target: CompileTarget): Script {
   const source = readText(path);
   const known = scripts[target].get(path);
   if (known?.source === source) return known;

@@ -1,7 +1,7 @@
 import type { AnyPacket, Host, NodeId, OperationKind, Process } from '../../contract/index.ts';
 import type { SimDisk } from '../disk/disk.ts';
 import type { Interruption, Slowdown } from '../engine/trace.ts';
-import type { Scope } from '../runtime/scope.ts';
+import type { CodeScope } from '../runtime/scope.ts';
 import type { TabFault } from '../tab-faults.ts';
 import type { NodeClock } from './clock.ts';
 import type { Machine } from './machine.ts';
@@ -25,7 +25,7 @@ export class SimNode {
   state: 'up' | 'paused' | 'down' = 'down';
   /** Defined while up or paused, like `timers` and `host`. For a program, all three exist until the power fails. */
   process: Process<AnyPacket> | undefined;
-  host: (Host<AnyPacket> & Scope) | undefined;
+  host: (Host<AnyPacket> & CodeScope) | undefined;
   timers: ProcessTimers | undefined;
   /** Defined while a node that runs a program has power. Its kernel is also `process`, and so gets all events. */
   machine: { readonly kernel: Machine; readonly runQueue: RunQueue } | undefined;

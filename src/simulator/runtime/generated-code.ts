@@ -3,12 +3,12 @@ import { decode, type SourceMapMappings } from '@jridgewell/sourcemap-codec';
 import type { GeneratedCode } from '../sandbox/stack-trace.ts';
 
 /** Lines and columns count from 1. */
-export type Position = readonly [line: number, column: number];
+export type CodePosition = readonly [line: number, column: number];
 
 export interface NamedFunction {
   readonly name: string;
-  readonly start: Position;
-  readonly end: Position;
+  readonly start: CodePosition;
+  readonly end: CodePosition;
 }
 
 /** Without `mappings` the code is its own source. `listFunctions` must list each function after those inside it. */
@@ -29,7 +29,7 @@ export function generatedCodeOf(
     },
     functionAt(line, column) {
       functions ??= listFunctions();
-      const isBefore = ([otherLine, otherColumn]: Position) =>
+      const isBefore = ([otherLine, otherColumn]: CodePosition) =>
         otherLine < line || (otherLine === line && otherColumn <= column);
       return functions.find(({ start, end }) => isBefore(start) && !isBefore(end))?.name;
     },

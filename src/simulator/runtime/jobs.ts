@@ -7,7 +7,7 @@ import { Queue } from '../../base/queue.ts';
 import { guard } from '../sandbox/guard.ts';
 import { running } from './scope.ts';
 
-export interface Job {
+export interface QueuedJob {
   run(): void;
 }
 
@@ -20,12 +20,12 @@ export interface Rejection {
 /** Ends an endless chain of promises at the same point on every machine, and before it fills the heap. */
 export const maxJobsPerEvent = 3_000_000;
 
-let ticks = new Queue<Job>();
-let microtasks = new Queue<Job>();
+let ticks = new Queue<QueuedJob>();
+let microtasks = new Queue<QueuedJob>();
 let rejections: Rejection[] = [];
 
 /** Without a scope, the caller is `state()` or code of a run that has ended. Its jobs never run. */
-export function enqueueMicrotask(job: Job): void {
+export function enqueueMicrotask(job: QueuedJob): void {
   if (running.scope === undefined) return;
   running.hasJobs = true;
   microtasks.push(job);
@@ -48,7 +48,7 @@ export function nextTick(callback: (...values: unknown[]) => void, ...values: un
   ticks.push(job);
 }
 
-class Callback implements Job {
+class Callback implements QueuedJob {
   readonly #callback: (...values: unknown[]) => void;
   readonly #values: readonly unknown[];
 

@@ -20,11 +20,11 @@ export interface CompiledModule {
   /** The CommonJS code, as a function of `moduleParameters`. */
   readonly run: (...values: unknown[]) => void;
   /** @throws if there is no such module. */
-  resolve(specifier: string): Dependency;
+  resolve(specifier: string): ImportedModule;
 }
 
 /** A module that tutti evaluates, or one that exists already, such as `tutti/contract` and `node:util`. */
-export type Dependency = CompiledModule | { exportsOf(): unknown };
+export type ImportedModule = CompiledModule | { exportsOf(): unknown };
 
 /** Starts a run. Each call of the result evaluates the user's own modules again, but packages only once. */
 export type ModuleLoader<Value> = (seed: string) => () => Value;
@@ -42,7 +42,7 @@ const interopHelpers = {
 };
 
 /** The modules that need no file: tutti's replacements for helpers of swc, and those of the contract. */
-export function providedModuleOf(specifier: string): Dependency | undefined {
+export function providedModuleOf(specifier: string): ImportedModule | undefined {
   const exports = providedModules.get(specifier);
   if (exports !== undefined) return { exportsOf: () => exports };
   // Each of these globals is a switch.
@@ -84,7 +84,7 @@ class Evaluation {
     return exports;
   }
 
-  #exportsOf(compiled: Dependency): unknown {
+  #exportsOf(compiled: ImportedModule): unknown {
     if ('exportsOf' in compiled) return compiled.exportsOf();
     const modules = compiled.isPackage ? this.#packages : this.#ownModules;
     const begun = modules.get(compiled);

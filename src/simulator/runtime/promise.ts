@@ -3,7 +3,7 @@
  * the event that has caused them. A reaction belongs to the process that has registered it, and dies with that process.
  */
 import { refuseCall, refuseRealPromise } from '../sandbox/guard.ts';
-import { enqueueMicrotask, type Job, type Rejection, trackRejection } from './jobs.ts';
+import { enqueueMicrotask, type QueuedJob, type Rejection, trackRejection } from './jobs.ts';
 import { running } from './scope.ts';
 
 type Handler = (value: unknown) => unknown;
@@ -16,7 +16,7 @@ const RealPromise = Promise;
 const internal: Executor = () => {};
 
 /** Gets the outcome of a promise, in a job. */
-export abstract class Reaction implements Job {
+export abstract class Reaction implements QueuedJob {
   readonly owner = running.scope?.process;
   isRejected = false;
   outcome: unknown;

@@ -3,7 +3,7 @@ import { hashText } from '../random/index.ts';
 import { RandomSequence } from './random-sequence.ts';
 
 /** A process, or code outside any process, such as the top level of a module. */
-export interface Scope {
+export interface CodeScope {
   /** Undefined outside a process. */
   readonly process: ScopeProcess | undefined;
   wallClockUs(): number;
@@ -21,13 +21,13 @@ export interface ScopeProcess {
 }
 
 /** A plain object, because the simulator writes to it twice per handler. */
-export const running: { scope: Scope | undefined; hasJobs: boolean } = { scope: undefined, hasJobs: false };
+export const running: { scope: CodeScope | undefined; hasJobs: boolean } = { scope: undefined, hasJobs: false };
 
 /** 2026-01-01, the default of `start-date`. */
 const standingTimeUs = 1_767_225_600_000_000;
 
 /** Time stands still in this scope, and its randomness depends only on the key. */
-export class StaticScope implements Scope {
+export class StaticScope implements CodeScope {
   readonly process = undefined;
   readonly #key: string;
   #sequences: Map<string, RandomSequence> | undefined;
@@ -51,11 +51,11 @@ export class StaticScope implements Scope {
 }
 
 /** `state()` has no scope, so that watching a run cannot change it. */
-export function currentScope(): Scope {
+export function currentScope(): CodeScope {
   return running.scope ?? new StaticScope('');
 }
 
-export function runInScope<Result>(scope: Scope, callback: () => Result): Result {
+export function runInScope<Result>(scope: CodeScope, callback: () => Result): Result {
   const outer = running.scope;
   running.scope = scope;
   try {
