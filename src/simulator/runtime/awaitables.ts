@@ -10,7 +10,7 @@ type Emitter =
   | { on(name: unknown, listener: Listener): unknown; removeListener(name: unknown, listener: Listener): unknown }
   | EventTarget;
 
-interface Options {
+export interface AbortOptions {
   readonly signal?: AbortSignal | undefined;
 }
 
@@ -35,7 +35,7 @@ function startAbortable(start: Start, onValue: Listener, onError: Listener, sign
   };
 }
 
-function firstOf(start: Start, { signal }: Options): Promise<unknown> {
+function firstOf(start: Start, { signal }: AbortOptions): Promise<unknown> {
   if (signal?.aborted) return Promise.reject(abortErrorOf(signal));
   return new Promise((resolve, reject) => {
     const settleWith = (settle: Listener) => (outcome: unknown) => {
@@ -47,7 +47,7 @@ function firstOf(start: Start, { signal }: Options): Promise<unknown> {
 }
 
 /** Values that arrive before they are asked for wait in a queue. An error comes after them. */
-function allOf(start: Start, { signal }: Options): AsyncIterableIterator<unknown> {
+function allOf(start: Start, { signal }: AbortOptions): AsyncIterableIterator<unknown> {
   if (signal?.aborted) throw abortErrorOf(signal);
   const values = new Queue<unknown>();
   const readers = new Queue<PromiseWithResolvers<IteratorResult<unknown>>>();
@@ -115,27 +115,27 @@ function timerOf(name: string, delayUs: number, repeats: boolean, value: unknown
 
 export const eventFunctions = {
   /** Node's version is an async function that returns a promise, which takes two more jobs. */
-  once: (emitter: Emitter, name: string, options: Options = {}) =>
+  once: (emitter: Emitter, name: string, options: AbortOptions = {}) =>
     new Promise((resolve) => resolve(firstOf(eventsOf(emitter, name), options))),
-  on: (emitter: Emitter, name: string, options: Options = {}) => allOf(eventsOf(emitter, name), options),
+  on: (emitter: Emitter, name: string, options: AbortOptions = {}) => allOf(eventsOf(emitter, name), options),
 };
 
-function afterDelay(ms?: number, value?: unknown, options: Options = {}): Promise<unknown> {
+function afterDelay(ms?: number, value?: unknown, options: AbortOptions = {}): Promise<unknown> {
   return firstOf(timerOf(timerNameOf(afterDelay), delayUsOf(ms), false, value), options);
 }
 
-function afterTurn(value?: unknown, options: Options = {}): Promise<unknown> {
+function afterTurn(value?: unknown, options: AbortOptions = {}): Promise<unknown> {
   return firstOf(timerOf(timerNameOf(afterTurn), turnUs, false, value), options);
 }
 
-function atIntervals(ms?: number, value?: unknown, options: Options = {}): AsyncIterableIterator<unknown> {
+function atIntervals(ms?: number, value?: unknown, options: AbortOptions = {}): AsyncIterableIterator<unknown> {
   return allOf(timerOf(timerNameOf(atIntervals), delayUsOf(ms), true, value), options);
 }
 
 export const timerPromises = { setTimeout: afterDelay, setImmediate: afterTurn, setInterval: atIntervals };
 
 export const scheduler = {
-  wait: (ms?: number, options?: Options) => timerPromises.setTimeout(ms, undefined, options),
+  wait: (ms?: number, options?: AbortOptions) => timerPromises.setTimeout(ms, undefined, options),
   yield: () => timerPromises.setImmediate(),
 };
 
