@@ -18,9 +18,13 @@ const exemptions: readonly Exemption[] = [
   ...['contract/disk', 'contract/stable-storage', 'simulator/runtime/awaitables'].map((name) =>
     exempt(`src/${name}.ts`, 'Promise', 'runs inside protocol code, which gets the simulated one'),
   ),
-  ...['contract/peers', 'contract/process', 'contract/protocol', 'simulator/sandbox/guard', 'simulator/sandbox/time-limit'].map((name) =>
-    exempt(`src/${name}.ts`, 'Promise', 'names only the type'),
-  ),
+  ...[
+    'contract/peers',
+    'contract/process',
+    'contract/protocol',
+    'simulator/sandbox/guard',
+    'simulator/sandbox/time-limit',
+  ].map((name) => exempt(`src/${name}.ts`, 'Promise', 'names only the type')),
   exempt('src/simulator/runtime/awaitables.ts', 'globalThis', 'recognizes the timers that `promisify` is given'),
   exempt('src/simulator/runtime/promise.ts', 'Promise', 'recognizes a real promise, to refuse it'),
   exempt('src/simulator/runtime/clocks.ts', 'Date', 'converts simulated times, and reads no clock'),
