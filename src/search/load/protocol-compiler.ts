@@ -13,7 +13,7 @@ import { displayPath } from '../../simulator/sandbox/stack-trace.ts';
 import { withAwaitedReturns } from './compiled-syntax.ts';
 
 /** A real cluster keeps its `async` functions, and Node's own modules. */
-export type Target = 'simulation' | 'real';
+export type CompileTarget = 'simulation' | 'real';
 
 export interface CommonJsCode {
   readonly code: string;
@@ -51,7 +51,7 @@ const lowerings = {
 };
 
 /** @throws InputError for a syntax error. */
-export function compileModule(path: string, source: string, target: Target): CommonJsCode {
+export function compileModule(path: string, source: string, target: CompileTarget): CommonJsCode {
   if (path.endsWith('.json'))
     return { code: `module.exports = JSON.parse(${JSON.stringify(source)});`, mappings: undefined, isEsModule: false };
   const withoutShebang = source.replace(/^#!/, '//');
@@ -74,7 +74,7 @@ export function importsOf({ code }: CommonJsCode): readonly string[] {
   return Array.from(code.matchAll(/\brequire\(["']([^"']+)["']\)/g), ([, specifier = '']) => specifier);
 }
 
-function swcOptionsOf(path: string, target: Target): Options {
+function swcOptionsOf(path: string, target: CompileTarget): Options {
   const compilerOptions = isTypeScript(path) ? tsconfigOf(path)?.config.compilerOptions : undefined;
   return {
     filename: path,
