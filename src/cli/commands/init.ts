@@ -33,10 +33,11 @@ network:
   # A network that surprises: packets overtake each other. Replace the line above with the one below.
   # latency: mobile
   loss: 0%
+# The race in echo-room.ts needs two messages within 2ms, which only some seeds have.
+workload: { every: 1ms..100ms }
 
 # A search keeps each size that you state. It varies the others, up to rooms of thousands.
 # topology: { clients: 6, rooms: [general] }
-# workload: { broadcasts: 200, every: 5ms..15ms }
 
 ${chaosHint}
 # The faults and their times; \`tutti list faults -v\` lists all kinds.
@@ -46,7 +47,8 @@ ${chaosHint}
 expect: passed
 `;
 
-export const protocolTemplate = `// One server numbers each message and sends it to everyone once. To watch it fail, write "loss: 1%" in tutti.yaml.
+export const protocolTemplate = `// One server numbers each message and sends it to everyone once. It has a race, which \`npx tutti explore\` finds.
+import { setTimeout as sleep } from 'node:timers/promises';
 import type { Host, Message, Process, Protocol } from 'tutti/contract';
 
 type Packet = { kind: 'say' | 'said'; room: string; message: Message; position: number };
@@ -70,8 +72,9 @@ function client(host: Host<Packet>): Process<Packet> {
 const server = (clients: number) => (host: Host<Packet>): Process<Packet> => {
   const heads = new Map<string, number>();
   return {
-    receive(_client, { room, message }) {
+    async receive(_client, { room, message }) {
       const position = (heads.get(room) ?? 0) + 1;
+      await sleep(2); // stands for a database write; the next packet may arrive meanwhile
       heads.set(room, position);
       for (let nth = 1; nth <= clients; nth++) host.send(1 + nth, { kind: 'said', room, message, position });
     },
@@ -126,7 +129,11 @@ function protocolStart(folder: string): Start {
       },
       { path: join(folder, 'echo-room.ts'), text: protocolTemplate, about: 'a protocol: one server and its clients' },
     ],
-    next: `Run it. Then change "loss: 0%" to "loss: 1%" in ${scenario}, and watch it fail:\n  npx tutti run ${scenario}`,
+    next: [
+      'One run passes, but a search finds a race across the `await` in the server:',
+      `  npx tutti run ${scenario}`,
+      `  npx tutti explore ${scenario} --stop-on-first`,
+    ].join('\n'),
   };
 }
 

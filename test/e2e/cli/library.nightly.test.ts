@@ -3,6 +3,7 @@ import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
 import { explore } from '../../../src/api/index.ts';
 import { protocolTemplate, scenarioTemplate } from '../../../src/cli/commands/init.ts';
+import { fixedStarter } from '../../support/starter.ts';
 import { temporaryFolder } from '../../support/temporary-folder.ts';
 import { project, runProgram } from '../../support/user-project.ts';
 
@@ -24,7 +25,7 @@ console.log(JSON.stringify(told));
 
 describe.concurrent('a program', () => {
   it('finds the same with any number of workers', async ({ expect, onTestFinished }) => {
-    const files = { 'echo-room.ts': protocolTemplate, 'tutti.yaml': scenarioTemplate, 'explores.mjs': program };
+    const files = { ...fixedStarter, 'explores.mjs': program };
     const folder = project(files, onTestFinished);
     const [here, threads] = JSON.parse(await runProgram(folder, 'explores.mjs'));
     expect(threads).toEqual(here);

@@ -2,21 +2,20 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, it } from 'vitest';
-import { protocolTemplate, scenarioTemplate } from '../../../src/cli/commands/init.ts';
 import { tutti } from '../../support/command.ts';
+import { fixedStarter } from '../../support/starter.ts';
 import { temporaryFolder } from '../../support/temporary-folder.ts';
 import { correctPrograms } from '../../support/user-project.ts';
 
 const recipe = readFileSync('scenarios/manual/ci.md', 'utf8');
 const smallChat = { protocol: 'chat-server', topology: { clients: 2, rooms: 1 }, workload: { broadcasts: 10 } };
 
-const starter = { 'echo-room.ts': protocolTemplate, 'tutti.yaml': scenarioTemplate };
 const protocol = { 'tutti.yaml': JSON.stringify({ ...smallChat, chaos: ['crashes'] }) };
 const programs = { 'tutti.yaml': JSON.stringify(correctPrograms) };
 
 // Two shards of the smoke tests show as much as four of the whole search.
 it.each([
-  ['the project that init writes', starter, []],
+  ['the project that init writes, without its race', fixedStarter, []],
   ['a protocol under chaos', protocol, ['--test', 'smoke']],
   ['programs under chaos', programs, ['--test', 'smoke']],
 ])('the shards and their merge pass for %s', async (_, files, options) => {

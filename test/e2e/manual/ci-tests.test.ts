@@ -1,6 +1,6 @@
 /** The tests of `ci.md`, compiled and run in the project that `init` writes, at both ends of the peer ranges. */
 import { expect, it } from 'vitest';
-import { protocolTemplate, scenarioTemplate } from '../../../src/cli/commands/init.ts';
+import { fixedStarter } from '../../support/starter.ts';
 import {
   compile,
   installOldestPeers,
@@ -24,8 +24,7 @@ it.each(peerVersions)('with the %s vitest and fast-check, only a broken protocol
   const tests = testsOfManual();
   expect(Object.keys(tests)).toEqual(['scenario.test.ts', 'any-faults.test.ts']);
   const folder = project({
-    'echo-room.ts': protocolTemplate,
-    'tutti.yaml': scenarioTemplate,
+    ...fixedStarter,
     'types.ts': types,
     'broken.test.ts': tests['any-faults.test.ts']!.replace('raft-chat', 'newsfeed')
       .replace("it('survives", "it('newsfeed survives")
