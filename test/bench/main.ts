@@ -1,9 +1,10 @@
-/** `npm run bench [room | against | search | paths | peers]`. Each benchmark reads its own options. */
+/** `npm run bench [room | against | ordinary | search | paths | peers]`. Each benchmark reads its own options. */
 import { heading, type Row, rowText } from './table.ts';
 
 const benchmarks: Readonly<Record<string, () => Promise<unknown>>> = {
   room: async () => print((await import('./room.ts')).roomRows()),
   against: async () => print((await import('./against.ts')).againstRows()),
+  ordinary: async () => print((await import('./ordinary.ts')).ordinaryRows()),
   search: () => import('./search/main.ts'),
   paths: () => import('./paths/main.ts'),
   peers: async () => print((await import('./peers/rows.ts')).peerRows()),

@@ -1,4 +1,5 @@
 /** The modules of a protocol and of its packages, as scripts of this thread. */
+import { realpathSync } from 'node:fs';
 import { createRequire, isBuiltin } from 'node:module';
 import { dirname, relative } from 'node:path';
 import { compileFunction } from 'node:vm';
@@ -17,7 +18,7 @@ import { programAdvice, refuseCall, runUnguarded } from '../../simulator/sandbox
 import { callLocation, displayPath, registerGeneratedCode } from '../../simulator/sandbox/stack-trace.ts';
 import { namedFunctionsIn } from './compiled-syntax.ts';
 import { mapCoverage } from './coverage.ts';
-import { type CommonJsCode, compileModule, importsOf, isInPackage, type CompileTarget } from './protocol-compiler.ts';
+import { type CommonJsCode, type CompileTarget, compileModule, importsOf, isInPackage } from './protocol-compiler.ts';
 import { findImport, shippedImportOf } from './protocol-imports.ts';
 
 const require = createRequire(import.meta.url);
@@ -39,7 +40,8 @@ export class ProtocolFiles {
   readonly #checkFile: (path: string) => void;
 
   constructor(mainPath: string, target: CompileTarget, checkFile: (path: string) => void) {
-    this.#mainPath = mainPath;
+    // Imports have real paths too, and the names of modules are relative to this one.
+    this.#mainPath = realpathSync(mainPath);
     this.#target = target;
     this.#checkFile = checkFile;
   }

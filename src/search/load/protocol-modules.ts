@@ -2,8 +2,8 @@
  * Compiles a user's protocol and its imports ahead of time, to run in a browser. The browser gets the same code as the
  * simulator in Node. Imports with computed names are not supported.
  */
+import { realpathSync } from 'node:fs';
 import { isBuiltin } from 'node:module';
-import { resolve } from 'node:path';
 import { readText } from '../../base/files/read.ts';
 import { itemAt } from '../../base/lists.ts';
 import { InputError } from '../../scenario/errors.ts';
@@ -48,7 +48,7 @@ export type PortedModule = (typeof portedModules)[number];
 
 /** Returns the compiled modules, main file first. @throws InputError if the user's own code needs Node. */
 export function compileProtocol(protocolFile: string): readonly ProtocolModule[] {
-  const files = [resolve(protocolFile)];
+  const files = [realpathSync(protocolFile)];
   const modules: ProtocolModule[] = [];
   // The loop appends each newly imported file to `files`, and so visits it too.
   for (const file of files) {

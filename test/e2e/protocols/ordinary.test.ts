@@ -1,5 +1,5 @@
 /** The rules for protocols that use promises, timers, clocks, randomness and packages. */
-import { readdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { readdirSync, readFileSync, symlinkSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { describe, expect, it, onTestFinished, vi } from 'vitest';
@@ -240,6 +240,14 @@ describe('modules', () => {
     ],
   ])('import %s', (_, head, files) => {
     expect(printedBy(protocolWith('console.log(value);', head, files))).toEqual([7, 7]);
+  });
+
+  it('draw the same numbers if a link leads to their folder', () => {
+    const files = { 'salt.ts': 'export const salt = Math.random();' };
+    const protocol = protocolWith('console.log(salt);', `import { salt } from './salt.ts';`, files);
+    const link = join(temporaryFolder(), 'link');
+    symlinkSync(join(protocol, '..'), link, 'junction');
+    expect(printedBy(join(link, 'room.ts'))).toEqual(printedBy(protocol));
   });
 
   it('may be imported by a process', () => {
