@@ -97,11 +97,11 @@ it.each([
 it('traps a nondeterministic call in a protocol that was imported before tutti ran anything', () => {
   const program = `
     import { simulate } from 'tutti';
-    import { randomBytes } from 'node:crypto';
-    const boot = () => ({ receive() {}, perform: () => void randomBytes(1) });
+    import { generateKeySync } from 'node:crypto';
+    const boot = () => ({ receive() {}, perform: () => void generateKeySync('aes', { length: 128 }) });
     const layout = () => [{ name: 'c1', role: 'client', boot }];
     const scenario = { protocol: 'lucky', topology: { clients: 1 }, workload: { broadcasts: 1 } };
     console.log(simulate(scenario, { protocol: { name: 'lucky', summary: 'Draws lots.', layout } }).findings[0].description);`;
   const folder = project({ 'lucky.mjs': program }, onTestFinished);
-  return expect(runProgram(folder, 'lucky.mjs')).resolves.toContain('crypto.randomBytes()');
+  return expect(runProgram(folder, 'lucky.mjs')).resolves.toContain('crypto.generateKeySync()');
 });
