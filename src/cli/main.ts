@@ -11,5 +11,7 @@ if (nodeVersionError !== undefined) {
   const { main } = await import('./commands.ts');
   process.exitCode = await main(process.argv.slice(2));
   // An interrupt ends a run without its cleanup, so a thread of a program may still keep the process alive.
-  if (process.exitCode === 130) process.stdout.write('', () => process.exit());
+  // So may the timers of a real cluster's protocol.
+  if (process.exitCode === 130 || process.argv[2] === 'cluster')
+    process.stderr.write('', () => process.stdout.write('', () => process.exit()));
 }

@@ -14,7 +14,7 @@ import { closeCodes, keepAliveMs, maxIdBytes, subprotocol, type Welcome } from '
 import { type Cluster, type ClusterServer, type User, urlOf } from './config.ts';
 import { hashOf, Listener } from './listener.ts';
 import type { Monitor } from './monitor.ts';
-import { corkUntilNextTick, type OnPacket } from './peers.ts';
+import { corkForQueuedEvents, type OnPacket } from './peers.ts';
 
 /**
  * The size limit of one client's send buffer. When it is full, packets are dropped, and the protocol retransmits them.
@@ -77,6 +77,8 @@ export class ClientSockets {
       noServer: true,
       clientTracking: false,
       autoPong: false,
+      // Each frame gets its own task. So the response to a frame counts for the rate limit before the next frame does.
+      allowSynchronousEvents: false,
       maxPayload: limits.frame,
       verifyClient: ({ origin, req }, done) => done(this.#allowsOrigin(req.headers.origin ?? origin), 403),
     });
@@ -100,7 +102,7 @@ export class ClientSockets {
   send(to: NodeId, bytes: Uint8Array): boolean {
     const connection = this.#connections.get(to);
     if (connection === undefined || connection.socket.bufferedAmount > maxBufferedBytes) return false;
-    corkUntilNextTick(connection.raw);
+    corkForQueuedEvents(connection.raw);
     connection.socket.send(bytes);
     this.#charge(connection, bytes.length / bytesPerPacket);
     return true;

@@ -38,7 +38,8 @@ export type OnDiskResult = (
   complete: () => void,
 ) => void;
 
-export function realDisk(folder: string, onResult: OnDiskResult): Disk {
+/** No operation starts after `stopped` has aborted. */
+export function realDisk(folder: string, onResult: OnDiskResult, stopped?: AbortSignal): Disk {
   // Reads have their own queue, because clients can cause any number of reads, and a commit must not wait for them.
   const newQueue = () => ({ running: 0, waiting: [] as (() => void)[] });
   const reads = newQueue();
@@ -52,6 +53,7 @@ export function realDisk(folder: string, onResult: OnDiskResult): Disk {
     const [path = folder, other = folder] = files.map((file) => join(folder, checkedName(file)));
     const queue = operation === 'read' ? reads : others;
     const start = () => {
+      if (stopped?.aborted) return;
       const startedMs = performance.now();
       const end = (error: DiskError | undefined, value?: unknown) => {
         queue.running--;

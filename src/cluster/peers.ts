@@ -17,6 +17,7 @@ import tls from 'node:tls';
 import { ByteReader, ByteWriter, writeFrame } from '../contract/bytes/index.ts';
 import type { AnyPacket, NodeId } from '../contract/index.ts';
 import type { Cluster, ClusterServer } from './config.ts';
+import { queueEvent } from './events.ts';
 import type { FolderIds } from './folder-ids.ts';
 import { FrameReader } from './frames.ts';
 import { isSameSecret, Listener } from './listener.ts';
@@ -34,15 +35,14 @@ const replacementRemedy = 'start it with its earlier folder, or let a spare repl
 
 type ProofKind = 'dial' | 'accept' | 'refuse';
 
+/** Each call is an event with its own task. */
 export type OnPacket = (from: NodeId, packet: AnyPacket) => void;
 
-/**
- * Batches all writes until `process.nextTick` into one system call. An overloaded server makes many writes per tick.
- */
-export function corkUntilNextTick(socket: Socket): void {
+/** Batches the writes of all queued events into one system call. An overloaded server has many of both. */
+export function corkForQueuedEvents(socket: Socket): void {
   if (socket.writableCorked > 0) return;
   socket.cork();
-  process.nextTick(() => socket.uncork());
+  queueEvent(() => socket.uncork());
 }
 
 export class Peers {
@@ -86,7 +86,7 @@ export class Peers {
   send(to: NodeId, bytes: Uint8Array): boolean {
     const socket = this.#ready.get(to);
     if (socket === undefined || socket.writableLength > maxBufferedBytes) return false;
-    corkUntilNextTick(socket);
+    corkForQueuedEvents(socket);
     socket.write(writeFrame(bytes));
     return true;
   }
@@ -144,7 +144,8 @@ export class Peers {
     const challenge = randomBytes(16);
     const onPacket = (from: NodeId, payload: Uint8Array) => {
       const packet = this.#cluster.codec.decode(payload);
-      return packet === undefined ? this.#reject(socket, 'a frame holds no packet') : this.#onPacket(from, packet);
+      if (packet === undefined) this.#reject(socket, 'a frame holds no packet');
+      else queueEvent(() => this.#onPacket(from, packet));
     };
     const onGreeting = async (payload: Uint8Array) => {
       onFrame = () => this.#reject(socket, 'a frame has arrived before the end of the handshake');

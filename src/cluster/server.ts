@@ -2,16 +2,22 @@
  * One server of a real cluster: its folder, its ports, and the protocol's process with real timers, network and disk.
  * The protocol is the code that also runs in the simulator.
  */
-
 import { createSecureContext } from 'node:tls';
-import type { AnyPacket, DiskError, NodeId, Observer, Process } from '../contract/index.ts';
-import { whenStarted } from '../contract/index.ts';
+import {
+  type AnyPacket,
+  type DiskError,
+  type NodeId,
+  type Observer,
+  type Process,
+  whenStarted,
+} from '../contract/index.ts';
 import { InputError } from '../scenario/errors.ts';
 import { adminListener } from './admin.ts';
 import { ClientSockets } from './client-sockets.ts';
 import type { Cluster, ClusterServer } from './config.ts';
 import { openFolder } from './data-folder.ts';
 import { type OnDiskResult, realDisk } from './disk.ts';
+import { queueEvent } from './events.ts';
 import { FolderIds } from './folder-ids.ts';
 import { realHost } from './host.ts';
 import type { Listener } from './listener.ts';
@@ -35,8 +41,9 @@ export interface ServeOptions {
 const portKeys = ['address', 'websocket', 'admin'] as const;
 
 /**
- * Serves until `signal` aborts. The caller must then exit: disk operations may still be in flight, so the folder stays
- * locked until the process ends.
+ * Serves until `signal` aborts. The caller must then exit: the protocol's own timers may still be set, and disk
+ * operations may still be in flight, so the folder stays locked until the process ends. An exception of the protocol is
+ * uncaught, and a rejection unhandled.
  *
  * @throws InputError if folder or ports cannot be used, or the process reports a `failure`.
  */
@@ -63,16 +70,17 @@ export async function serve(cluster: Cluster, self: ClusterServer, options: Serv
     self,
     monitor,
     unreachable: () => peers.unreachable,
-    perform: (operation) => running?.perform?.(operation),
+    perform: (operation) => queueEvent(() => running?.perform?.(operation)),
   });
   monitor.gauge('unreachable_peers', 'Servers to which there is no connection.', () => peers.unreachable.length);
   monitor.gauge('clients', 'Clients that are logged in.', () => clients?.count ?? 0);
   const send = encodingSender(cluster, (to, bytes) => {
-    if (to === self.id) setImmediate(() => receive(to, cluster.codec.decode(bytes) as AnyPacket));
+    if (to === self.id) queueEvent(() => receive(to, cluster.codec.decode(bytes) as AnyPacket));
     const isSent = to === self.id || peers.send(to, bytes) || clients?.send(to, bytes);
     monitor.packets.inc({ fate: isSent ? 'sent' : 'dropped' });
   });
   let host: ReturnType<typeof realHost> | undefined;
+  const stopped = new AbortController();
   try {
     await listen(
       cluster,
@@ -82,33 +90,51 @@ export async function serve(cluster: Cluster, self: ClusterServer, options: Serv
       monitor,
     );
     await new Promise<void>((resolve, reject) => {
-      const onDiskResult: OnDiskResult = ({ operation, tookMs, error }, complete) => {
-        monitor.diskSeconds.observe({ operation }, tookMs / 1_000);
-        if (running === undefined) return;
-        complete();
-        // A message for the operator, if the protocol has stopped serving after a disk error.
-        const failure = running.failure?.();
-        if (failure !== undefined) reject(stopError(self.folder, failure, error));
-        else if (error?.code === 'io' || error?.code === 'full')
-          monitor.warn('disk', `continues after a disk error: ${error.message}; check the disk`);
-      };
-      host = realHost({
+      const onDiskResult = diskEventsOf(() => running, self, monitor, reject);
+      const started = realHost({
         id: self.id,
         send,
-        disk: realDisk(files, onDiskResult),
+        disk: realDisk(files, onDiskResult, stopped.signal),
         observers: [monitor.observer, options.observer ?? {}],
       });
+      host = started;
       peers.start();
-      running = whenStarted(host, self.spec.boot(host));
-      options.onListening();
-      if (options.signal.aborted) resolve();
-      options.signal.addEventListener('abort', () => resolve());
+      queueEvent(() => {
+        running = whenStarted(started, self.spec.boot(started));
+        options.onListening();
+        if (options.signal.aborted) resolve();
+        options.signal.addEventListener('abort', () => resolve());
+      });
     });
   } finally {
     running = undefined;
     host?.stop();
+    stopped.abort();
     for (const part of [peers, clients, admin]) part?.close();
   }
+}
+
+/** Calls `onFailure` with a message for the operator if the protocol has stopped serving after a disk result. */
+function diskEventsOf(
+  running: () => Process<AnyPacket> | undefined,
+  { folder }: ClusterServer,
+  monitor: Monitor,
+  onFailure: (error: InputError) => void,
+): OnDiskResult {
+  return ({ operation, tookMs, error }, complete) => {
+    monitor.diskSeconds.observe({ operation }, tookMs / 1_000);
+    queueEvent(() => {
+      if (running() !== undefined) complete();
+    });
+    // A protocol that awaits the call sees its error only in a job.
+    queueEvent(() => {
+      if (running() === undefined) return;
+      const failure = running()?.failure?.();
+      if (failure !== undefined) onFailure(stopError(folder, failure, error));
+      else if (error?.code === 'io' || error?.code === 'full')
+        monitor.warn('disk', `continues after a disk error: ${error.message}; check the disk`);
+    });
+  };
 }
 
 /**

@@ -2,13 +2,13 @@
  * `tutti/client`: a chat client for Node and browsers. It runs the protocol's client code, the same as in the
  * simulator. That code retries, fails over to other gateways, and delivers each message once and in order.
  */
-
 import {
   type AnyPacket,
   type Disk,
   type Host,
   makeMessage,
   type Observer,
+  type Operation,
   type Outcome,
   type Process,
   type Protocol,
@@ -18,6 +18,7 @@ import { RaftChatClient } from '../../protocols/raft-chat/client/client.ts';
 import { correctRules } from '../../protocols/raft-chat/state/rules.ts';
 import type { Settings } from '../../protocols/raft-chat/state/settings.ts';
 import { codec as roomsCodec } from '../../protocols/raft-chat/wire/codec.ts';
+import { queueEvent } from '../events.ts';
 import { realHost } from '../host.ts';
 import { Connections, loadSocketClass } from './connections.ts';
 import { fullTopologyOf, maxIdBytes, type Welcome } from './login.ts';
@@ -80,7 +81,10 @@ export interface ChatClient {
    * `unknown`. The promise never rejects. This client's messages to one room keep their order.
    */
   send(room: string, text: string, options?: { readonly timeoutMs?: number }): Promise<SendResult>;
-  /** Closes all connections. Each pending `send` resolves with the outcome `unknown`. */
+  /**
+   * Closes all connections. Each pending `send` resolves with the outcome `unknown`. A protocol with its own
+   * `setInterval` must clear it at the operation `disconnect`, or Node keeps running.
+   */
   close(): void;
 }
 
@@ -179,13 +183,16 @@ class Session implements ChatClient {
     // If a position in `after` came from another cluster, the client could silently skip messages. So read each room's
     // last position. The `readReturned` callback closes the client if `after` is beyond that position.
     for (const [readId, [room, from]] of Object.entries(options.after ?? {}).entries()) {
-      if (from > 0) this.#process.perform?.({ kind: 'read', read: readId, room, from, limit: 1 });
+      if (from > 0) this.#perform({ kind: 'read', read: readId, room, from, limit: 1 });
     }
   }
 
   receive(from: number, bytes: Uint8Array): void {
     const packet = this.#codec.decode(bytes);
-    if (packet !== undefined) this.#process.receive(from, packet);
+    if (packet === undefined) return;
+    queueEvent(() => {
+      if (!this.#isClosed) this.#process.receive(from, packet);
+    });
   }
 
   async send(room: string, text: string, { timeoutMs }: { readonly timeoutMs?: number } = {}): Promise<SendResult> {
@@ -205,23 +212,30 @@ class Session implements ChatClient {
       this.#pending.set(id, settle);
       if (timeoutMs !== undefined)
         this.#host.setTimer(id, timeoutMs * 1_000, () => settle('unknown', `no answer within ${timeoutMs} ms`));
-      this.#process.perform?.({ kind: 'broadcast', room, message });
+      this.#perform({ kind: 'broadcast', room, message });
     });
   }
 
   close(): void {
     if (this.#isClosed) return;
     this.#isClosed = true;
-    this.#process.perform?.({ kind: 'disconnect' });
-    this.#host.stop();
-    this.#connections.close();
+    this.#perform({ kind: 'disconnect' });
+    queueEvent(() => {
+      this.#host.stop();
+      this.#connections.close();
+    });
     for (const settle of this.#pending.values()) settle('unknown', this.#closeReason);
   }
 
   fail(reason: string): void {
+    if (this.#isClosed) return;
     this.#closeReason = reason;
     this.close();
     this.#onStatus?.('closed', reason);
+  }
+
+  #perform(operation: Operation): void {
+    queueEvent(() => this.#process.perform?.(operation));
   }
 
   #rejectionReason(room: string, sizeBytes: number): string | undefined {

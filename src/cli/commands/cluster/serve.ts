@@ -18,6 +18,7 @@ import { ExitCode } from '../../../judge/exit-codes.ts';
 import { InputError } from '../../../scenario/errors.ts';
 import { didYouMean } from '../../../scenario/values/wording.ts';
 import { registry } from '../../../search/load/built-in-protocols.ts';
+import { callSite, describeThrown } from '../../../simulator/sandbox/stack-trace.ts';
 import { pickOne } from '../../errors.ts';
 import { defineCommand, type OptionValues, parseCount } from '../../options.ts';
 import { stopSignals, type Terminal, watchInterrupts } from '../../terminal.ts';
@@ -59,6 +60,7 @@ configuration as a template.
 
 Exit codes:
   0  stopped by Ctrl-C or SIGTERM
+  1  the protocol has thrown an exception, or has left a rejection unhandled
   2  wrong options or configuration, or folder, disk or port cannot be used`,
   async action(file: string | undefined, node: string | undefined, request, terminal) {
     const isLocal = file === undefined;
@@ -103,6 +105,11 @@ async function serveNode(
   process.on('disconnect', () => stop.abort()).channel?.unref();
   if (process.send !== undefined && !process.connected) stop.abort();
   const log = (line: string) => terminal.log(`${new Date().toISOString()} ${name} ${line}`);
+  // This includes unhandled rejections. Node's own report has the lines of the compiled code.
+  process.on('uncaughtExceptionMonitor', (thrown) => {
+    const site = callSite(thrown);
+    log(`ends after an exception: ${describeThrown(thrown)}${site === undefined ? '' : ` (${site})`}`);
+  });
   const url = urlOf(self, cluster);
   const history = request.history === undefined ? undefined : new HistoryFile(request.history, () => stop.abort());
   await serve(cluster, self, {
