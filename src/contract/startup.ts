@@ -51,6 +51,8 @@ export class Startup<Started extends Handlers> {
   #take(name: EventName, values: unknown[]): unknown {
     if (this.#started !== undefined && this.#waiting.length === 0) return this.#call(name, values);
     this.#waiting.push([name, values]);
+    // Each new event lets an old one pass, so a busy node's backlog cannot grow.
+    if (this.#started !== undefined) this.#handOver(true);
     return undefined;
   }
 
