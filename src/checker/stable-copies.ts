@@ -1,13 +1,16 @@
 /**
- * Finds the first durable copy of each message in the values of `withStableStorage`. A copy is a `Uint8Array` or a
- * string that equals the whole message, so an id in a table of duplicates is none. Other files are not read.
+ * Finds the first durable copy of each message in the values of `withStableStorage` and the entries of `openLog`. A copy
+ * is a `Uint8Array` or a string that equals the whole message, so an id in a table of duplicates is none. Other files are
+ * not read.
  */
 import { defined } from '../base/assert.ts';
 import { endOfValidFrame, frameOverheadBytes, readFrame } from '../contract/bytes/frame.ts';
 import { decodePlainValue, forEachByteString } from '../contract/bytes/plain-value.ts';
 import { latinText } from '../contract/bytes/text.ts';
+import { logExtension } from '../contract/durable-log.ts';
 import type { Message, MessageId, NodeId, RoomId } from '../contract/index.ts';
 import { fileName, newFileName } from '../contract/stable-storage.ts';
+import { LogImage } from './log-image.ts';
 
 const space = 0x20;
 const encoder = new TextEncoder();
@@ -40,6 +43,8 @@ export class StableCopies {
   readonly #missing = new Map<MessageId, SentMessage>();
   /** By node and file name. A peer has one stable storage for each room. */
   readonly #files = new Map<string, StableFile>();
+  /** By node and file name. */
+  readonly #logs = new Map<string, { readonly node: NodeId; readonly image: LogImage }>();
   #changeCount = 0;
   #lastUnreadableChange = 0;
   #minMessageBytes = Number.POSITIVE_INFINITY;
@@ -67,7 +72,13 @@ export class StableCopies {
   }
 
   /** Returns the messages that appear for the first time. */
-  fileChanged(node: NodeId, file: string, from: number, bytes: Uint8Array): readonly MessageId[] {
+  fileChanged(node: NodeId, file: string, from: number, to: number, bytes: Uint8Array): readonly MessageId[] {
+    if (file.endsWith(`.${logExtension}`)) {
+      const { image } = this.#logs.getOrInsertComputed(`${node} ${file}`, () => ({ node, image: new LogImage() }));
+      const added = image.change(from, to, bytes, ++this.#changeCount);
+      if (!image.isReadable) this.addUnreadableChange();
+      return added.flatMap((entries) => this.#takeMissingFrom(entries));
+    }
     if (isNamed(file, newFileName)) return [];
     // A store replaces the whole file by a rename.
     if (!isNamed(file, fileName) || from !== 0) {
@@ -76,14 +87,18 @@ export class StableCopies {
       return [];
     }
     this.#files.set(`${node} ${file}`, { node, bytes, changeCount: ++this.#changeCount });
-    return this.#missing.size === 0 ? [] : this.#findIn(bytes, this.#missing).filter((id) => this.#missing.delete(id));
+    return this.#takeMissingFrom(storedValueOf(bytes));
   }
 
-  /** For each message in the values that are durable now, one of these nodes that has it. */
+  /** For each message in the values and logs that are durable now, one of these nodes that has it. */
   holdersAmong(isCandidate: (node: NodeId) => boolean): ReadonlyMap<MessageId, NodeId> {
     const holders = new Map<MessageId, NodeId>();
-    for (const { node, bytes } of this.#files.values())
-      if (isCandidate(node)) for (const id of this.#findIn(bytes, this.#sent)) holders.set(id, node);
+    const add = (node: NodeId, value: Uint8Array) => {
+      for (const id of this.#findIn(value, this.#sent)) holders.set(id, node);
+    };
+    for (const { node, bytes } of this.#files.values()) if (isCandidate(node)) add(node, storedValueOf(bytes));
+    for (const { node, image } of this.#logs.values())
+      if (isCandidate(node)) for (const entries of image.contents()) add(node, entries);
     return holders;
   }
 
@@ -103,19 +118,23 @@ export class StableCopies {
     const { bytes, changeCount } = defined(this.#sent.get(id), 'a sent message');
     if (this.#lastUnreadableChange > changeCount) return true;
     const bodyBytes = Math.max(1, bytes.length - id.length - 1);
+    const minBytes = Math.min(bodyBytes, minEncodedBytes);
     for (const file of this.#files.values()) {
       if (file.changeCount <= changeCount) continue;
       file.unknownBytes ??= this.#unknownBytesInFile(file.bytes);
-      if (file.unknownBytes >= Math.min(bodyBytes, minEncodedBytes)) return true;
+      if (file.unknownBytes >= minBytes) return true;
     }
-    return false;
+    const measure = (entries: Uint8Array) => this.#unknownBytesIn(decodePlainValue(entries));
+    return this.#logs.values().some(({ image }) => image.hasUnknownBytes(changeCount, minBytes, measure));
+  }
+
+  #takeMissingFrom(value: Uint8Array): readonly MessageId[] {
+    return this.#missing.size === 0 ? [] : this.#findIn(value, this.#missing).filter((id) => this.#missing.delete(id));
   }
 
   /** Each store writes all messages again, so this neither decodes the value nor verifies its checksum. */
-  #findIn(file: Uint8Array, messages: ReadonlyMap<MessageId, Message>): readonly MessageId[] {
+  #findIn(value: Uint8Array, messages: ReadonlyMap<MessageId, Message>): readonly MessageId[] {
     const found: MessageId[] = [];
-    // An earlier attempt to store may have left bytes after the frame, which a restart ignores.
-    const value = file.subarray(frameOverheadBytes, endOfValidFrame(file, 0));
     forEachByteString(value, this.#minMessageBytes, (from, to) => {
       const message = this.#messageAt(messages, value, from, to);
       if (message !== undefined) found.push(message.id);
@@ -162,6 +181,11 @@ export class StableCopies {
     if (Array.isArray(value) && items.every((item) => typeof item === 'number')) return items.length;
     return items.reduce((sum: number, item) => sum + this.#unknownBytesIn(item), 0);
   }
+}
+
+/** An earlier attempt to store may have left bytes after the frame, which a restart ignores. */
+function storedValueOf(file: Uint8Array): Uint8Array {
+  return file.subarray(frameOverheadBytes, endOfValidFrame(file, 0));
 }
 
 function itemsOf(value: object): readonly unknown[] {

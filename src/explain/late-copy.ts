@@ -17,13 +17,13 @@ export function earlyEffectIndexOf(graph: HopGraph, { check, nodes, messageId, e
 }
 
 /**
- * The sync of the directory that has made the copy durable. A disk operation takes effect just before its event, so
- * that event follows the finding's. Undefined if a crash or a power loss has kept the copy, or the process is paused
- * or busy.
+ * The sync that has made the copy durable: that of a log's file, or that of the directory for a stable value. A disk
+ * operation takes effect just before its event, so that event follows the finding's. Undefined if a crash or a power
+ * loss has kept the copy, or the process is paused or busy.
  */
 export function lateSyncIndexOf(graph: HopGraph, { nodes: [store], event, atUs }: Violation): number | undefined {
   const index = graph.endOf(event);
   const entry = graph.entries[index];
-  const isSync = entry?.what === 'disk' && entry.name === 'syncDirectory' && entry.detail === undefined;
+  const isSync = entry?.what === 'disk' && ['sync', 'syncDirectory'].includes(entry.name) && entry.detail === undefined;
   return isSync && entry.node === store && entry.atUs === atUs ? index : undefined;
 }

@@ -152,7 +152,7 @@ function durabilityGaps({ checked: { uncheckedDurability } }: Counters): string[
 }
 
 const uncheckedDurabilityText =
-  "tutti sees only unchanged copies in `withStableStorage`, or those that a replica's `diskReader` reports";
+  "tutti sees only unchanged copies in `withStableStorage` and `openLog`, or those that a replica's `diskReader` reports";
 
 const uncomparedStateText =
   'client state not compared: that needs a run without findings, and either a `history` guarantee or several `devices` per user';

@@ -99,10 +99,10 @@ export class StoredFirst implements Property {
     return this.#copies.holdersAmong((node) => this.#nodes[node]?.role !== 'client' && !this.#retired.has(node));
   }
 
-  /** The bytes of the file from the offset `from` on are now durable. */
-  fileChanged(node: NodeId, file: string, from: number, bytes: Uint8Array): void {
+  /** The durable bytes of a file have changed. The arguments are those of `DiskReader.changed`. */
+  fileChanged(node: NodeId, file: string, from: number, to: number, bytes: Uint8Array): void {
     if (!this.#keepsMessages(node)) return;
-    for (const messageId of this.#copies.fileChanged(node, file, from, bytes)) {
+    for (const messageId of this.#copies.fileChanged(node, file, from, to, bytes)) {
       const effect = this.#early.get(messageId);
       if (effect !== undefined) this.#reportLateCopy(messageId, effect, node);
     }

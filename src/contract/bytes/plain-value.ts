@@ -32,6 +32,13 @@ export function encodePlainValue(value: unknown): Uint8Array {
   return writer.view;
 }
 
+/** Encodes an array whose items are encoded already. */
+export function encodePlainList(items: readonly Uint8Array[]): Uint8Array {
+  const writer = new ByteWriter().u8(tags.array).u32(items.length);
+  for (const item of items) writer.raw(item);
+  return writer.view;
+}
+
 /** The bytes must come from `encodePlainValue`, so verify their checksum first. */
 export function decodePlainValue(bytes: Uint8Array): unknown {
   return read(new ByteReader(bytes));

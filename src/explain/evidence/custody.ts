@@ -74,7 +74,9 @@ function periodsOf(graph: HopGraph, copies: readonly Copy[], mayLackCopies: bool
 /** A stable storage syncs a new file and then renames it, so a late copy is synced some time before it is durable. */
 function durablePeriodsOf({ graph, finding }: MessageSubject, node: NodeId): readonly Period[] {
   const index = isAboutLateCopy(finding) ? lateSyncIndexOf(graph, finding) : undefined;
-  if (index === undefined || graph.at(index).node !== node) return [];
+  if (index === undefined) return [];
+  const sync = graph.at(index);
+  if (sync.node !== node || sync.name !== 'syncDirectory') return [];
   const time = formatTime(graph.timeOf(index));
   return [{ text: `durably only from ${time}, because the file's rename needed a sync too`, hasEnded: false }];
 }

@@ -1,4 +1,4 @@
-/** Durability at each step, for protocols that use `withStableStorage` and have no disk reader. */
+/** Durability at each step, for protocols that use `withStableStorage` or `openLog`, and have no disk reader. */
 import { describe, expect, it } from 'vitest';
 import { simulate } from '../../../src/api/index.ts';
 import {
@@ -6,6 +6,7 @@ import {
   type Host,
   type Message,
   type NodeSpec,
+  openLog,
   withStableStorage,
 } from '../../../src/contract/index.ts';
 import { gapLines } from '../../../src/report/checked-lines.ts';
@@ -223,6 +224,55 @@ describe('a server', () => {
     const run = runServer(storingLater(atOnce), keys, server);
     expect(run.findings).toEqual([]);
     expect(run.persistence).not.toBe('tested');
+  });
+});
+
+describe('a server with a log', () => {
+  type Log = (message: Message, append: (entry: unknown) => Promise<void>, host: Host<Packet>) => Promise<unknown>;
+
+  /** The server publishes a message when the promise of `log` resolves. */
+  function runWithLog(log: Log, keys: object = {}) {
+    const boot = (host: Host<Packet>) =>
+      openLog(host).then(({ append }) => ({
+        receive: (_from: number, { message }: Packet) =>
+          log(message, append, host).then(() => {
+            for (const client of [2, 3]) host.send(client, { kind: 'data', message });
+          }),
+      }));
+    return runServer(atOnce, keys, { boot });
+  }
+
+  /** Waits for the entry `first`, and appends the message 50ms later. */
+  const loggingLater =
+    (first: (message: Message) => unknown): Log =>
+    (message, append, { setTimer }) =>
+      append(first(message)).then(() => setTimer(message.id, 50_000, () => void append(message)));
+
+  it('is checked if it waits for its append', () => expectChecked(runWithLog((message, append) => append(message))));
+
+  it('fails if it has logged only the id', () => {
+    expect(runWithLog(loggingLater(({ id }) => ({ id }))).findings).toMatchObject([lateCopy]);
+  });
+
+  it('passes with a gap if it logs another encoding, even before a plain copy', () => {
+    expectGap(runWithLog((message, append) => append(scrambled(message))));
+    expectGap(runWithLog(loggingLater(scrambled)));
+  });
+
+  it('has not lost a message that it has logged and never sent', () => {
+    const { findings } = runWithLog((message, append) =>
+      append(message).then(() => message.id === 'c1-1' && new Promise(() => {})),
+    );
+    expect(findings.filter(({ causedBy }) => causedBy === undefined)).toMatchObject([{ kind: 'not-delivered' }]);
+  });
+
+  it.each(['lie', 'fail-sync', 'fail-write'])('is not blamed for a disk with `%s`', (fault) => {
+    for (const seed of ['1', '2', '3']) {
+      const keys = { seed, disk: { [fault]: '30%' }, workload: { ...workload, every: '20ms' } };
+      const run = runWithLog((message, append) => append(message), keys);
+      expect(run.faults.size).toBeGreaterThan(0);
+      expect(run.findings).toEqual([]);
+    }
   });
 });
 
