@@ -8,6 +8,7 @@ import { join } from 'node:path';
 
 const configuration = [
   '.ci/build.mjs',
+  '.ci/lower-async.ts',
   '.ci/rolldown.config.mjs',
   '.ci/scenario-types.ts',
   '.ci/tsconfig.build.json',

@@ -3,6 +3,7 @@
 import { readdirSync, readFileSync } from 'node:fs';
 import { dirname, join, relative, resolve, sep } from 'node:path';
 import { dts } from 'rolldown-plugin-dts';
+import { lowersProtocols } from './lower-async.ts';
 
 const manifest = JSON.parse(readFileSync('package.json', 'utf8'));
 const peers = Object.keys(manifest.peerDependencies);
@@ -69,7 +70,7 @@ const playBundle = (input, file) => ({
   input,
   platform: 'browser',
   tsconfig: 'src/report/play/browser/tsconfig.json',
-  plugins: [webPlatform],
+  plugins: [webPlatform, lowersProtocols],
   checks: { bundlerTimings: false },
   output: {
     file,
@@ -122,7 +123,7 @@ const modules = (sources, maps) => ({
   platform: 'node',
   external: [...Object.keys(manifest.dependencies), ...peers],
   experimental: { attachDebugInfo: 'none' },
-  plugins: [importsModules],
+  plugins: [importsModules, lowersProtocols],
   output: { dir: 'dist', ...maps },
 });
 

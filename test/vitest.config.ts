@@ -3,6 +3,7 @@ import { tmpdir } from 'node:os';
 import { join, sep } from 'node:path';
 import { defineConfig } from 'vitest/config';
 import { BaseSequencer, type TestSpecification } from 'vitest/node';
+import { lowersProtocols } from '../.ci/lower-async.ts';
 import { inRotation } from './support/rotation.ts';
 
 const root = join(import.meta.dirname, '..');
@@ -97,7 +98,7 @@ export default defineConfig({
     projects: [
       inSharedProcess('quick', quick, []),
       inSharedProcess('commit', ['test/**/*.test.ts'], quick),
-      { extends: true, test: { name: 'isolated', include: [isolated], setupFiles } },
+      { extends: true, plugins: [lowersProtocols], test: { name: 'isolated', include: [isolated], setupFiles } },
       {
         extends: true,
         test: {

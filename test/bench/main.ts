@@ -1,4 +1,5 @@
 /** `npm run bench [room | against | search | paths | peers]`. Each benchmark reads its own options. */
+import '../support/lower-protocols.ts';
 import { heading, type Row, rowText } from './table.ts';
 
 const benchmarks: Readonly<Record<string, () => Promise<unknown>>> = {

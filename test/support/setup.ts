@@ -1,6 +1,7 @@
 /** Runs before each test file. */
 import * as fc from 'fast-check';
 import { setV8Flags } from '../../src/search/workers/engine-options.ts';
+import './lower-protocols.ts';
 import { isThorough } from './thorough.ts';
 
 // The commands set these too, and they save a tenth of the CPU time of short runs.
