@@ -1,46 +1,67 @@
 /**
  * The database is the only tier with a disk, and the only one that numbers messages. It stands for a table with a unique
- * index on the message id. Left out: replication, retention, and a write-ahead log, so each commit stores the whole table.
+ * index on the message id, and a write-ahead log. Left out: replication, retention and compaction, so a restart reads the
+ * whole log.
  */
-import type { Host, Message, MessageId, NodeId, Process, RoomId, StableStorage } from '../../contract/index.ts';
+import {
+  type DurableLog,
+  type Host,
+  type Message,
+  type MessageId,
+  type NodeId,
+  openLog,
+  type Process,
+  type RoomId,
+  withStableStorage,
+} from '../../contract/index.ts';
 import { type ChannelPacket, type ChannelPacketOf, lastIdOf, rangeAfter } from './packets.ts';
 
 /** The messages of each room, in order. */
-export type Table = Map<RoomId, Message[]>;
+type Table = Map<RoomId, Message[]>;
+
+/** An entry of the log: the new messages of one post. */
+export interface Insertion {
+  readonly room: RoomId;
+  readonly messages: readonly Message[];
+}
 
 export class Database implements Process<ChannelPacket> {
   readonly #host: Host<ChannelPacket>;
-  readonly #storage: StableStorage<Table>;
-  /** Includes the messages whose commit is still running. */
+  readonly #log: DurableLog<Insertion>;
+  /** Has only durable messages, so no query sees a message that a crash could take back. */
   readonly #table: Table;
+  /** Includes the messages whose commit is still running. */
   readonly #ids: Set<MessageId>;
-  /** The durable part of the table. Queries see only this part. */
-  readonly #committed: Table;
-  /** The callbacks of the running commit, followed by those that wait for the next one. */
-  readonly #commits: (() => void)[] = [];
+  /** Commits complete in order, so all messages of `ids` are durable after this one. */
+  #lastCommit: Promise<void> | undefined;
 
-  constructor(host: Host<ChannelPacket>, storage: StableStorage<Table>) {
-    this.#host = host;
-    this.#storage = storage;
-    this.#table = storage.retrieved;
-    this.#ids = new Set([...this.#table.values()].flat().map(({ id }) => id));
-    this.#committed = new Map(Array.from(this.#table, ([room, log]) => [room, [...log]]));
+  static async open(host: Host<ChannelPacket>): Promise<Database> {
+    const [table, log] = await Promise.all([readStoredTable(host), openLog<Insertion>(host)]);
+    return new this(host, table, log);
   }
 
-  receive(sender: NodeId, packet: ChannelPacket): void {
+  constructor(host: Host<ChannelPacket>, table: Table, log: DurableLog<Insertion>) {
+    this.#host = host;
+    this.#log = log;
+    this.#table = table;
+    for (const { room, messages } of log.entries) this.#messagesOf(room).push(...messages);
+    this.#ids = new Set([...table.values()].flat().map(({ id }) => id));
+  }
+
+  async receive(sender: NodeId, packet: ChannelPacket): Promise<void> {
     switch (packet.kind) {
       case 'insert':
-        this.#insert(sender, packet);
+        await this.#insert(sender, packet);
         break;
       case 'poll':
         for (const { room, cursor } of packet.cursors) {
-          const range = rangeAfter(room, logOf(this.#committed, room), cursor);
+          const range = rangeAfter(room, this.#messagesOf(room), cursor);
           if (range.items.length > 0) this.#host.send(sender, { kind: 'messages', ...range });
         }
         break;
       case 'fetch': {
         const { client, read, room, from, limit } = packet;
-        const range = rangeAfter(room, logOf(this.#committed, room), from - 1, limit);
+        const range = rangeAfter(room, this.#messagesOf(room), from - 1, limit);
         this.#host.send(sender, { kind: 'page', client, read, ...range });
         break;
       }
@@ -48,41 +69,42 @@ export class Database implements Process<ChannelPacket> {
   }
 
   state() {
-    return this.#committed;
+    return this.#table;
   }
 
   protected isRetry(id: MessageId): boolean {
     return this.#ids.has(id);
   }
 
-  /** A group commit: the calls during one commit share the next. Callbacks run in the order of the calls. */
-  protected commit(done: () => void): void {
-    if (this.#commits.push(done) === 1) this.#store();
+  protected commit(insertion: Insertion): Promise<void> {
+    return this.#log.append(insertion);
   }
 
-  #store(): void {
-    const count = this.#commits.length;
-    this.#storage.store(this.#table, () => {
-      for (const done of this.#commits.splice(0, count)) done();
-      if (this.#commits.length > 0) this.#store();
-    });
-  }
-
-  #insert(webServer: NodeId, post: ChannelPacketOf<'insert'>): void {
+  async #insert(webServer: NodeId, post: ChannelPacketOf<'insert'>): Promise<void> {
     const { client, room } = post;
     const added = post.items.filter(({ id }) => !this.isRetry(id));
+    // A retry may arrive during the commit, so the ids are taken before it.
     for (const { id } of added) this.#ids.add(id);
-    logOf(this.#table, room).push(...added);
-    // A retry waits for a commit too, because the commit of its first attempt may still be running.
-    this.commit(() => {
-      const log = logOf(this.#committed, room);
-      log.push(...added);
-      const range = rangeAfter(room, log, log.length - added.length);
-      this.#host.send(webServer, { kind: 'inserted', client, lastId: lastIdOf(post), ...range });
-    });
+    if (added.length > 0) this.#lastCommit = this.commit({ room, messages: added });
+    // A retry waits too, because the commit of its first attempt may still be running.
+    await this.#lastCommit;
+    const messages = this.#messagesOf(room);
+    messages.push(...added);
+    const range = rangeAfter(room, messages, messages.length - added.length);
+    this.#host.send(webServer, { kind: 'inserted', client, lastId: lastIdOf(post), ...range });
+  }
+
+  #messagesOf(room: RoomId): Message[] {
+    return this.#table.getOrInsertComputed(room, () => []);
   }
 }
 
-function logOf(table: Table, room: RoomId): Message[] {
-  return table.getOrInsertComputed(room, () => []);
+/** A data folder of tutti 0.1 has its table in stable storage. That value never changes, and the log continues it. */
+function readStoredTable(host: Host<ChannelPacket>): Promise<Table> {
+  return new Promise((resolve) => {
+    withStableStorage(host, new Map() as Table, ({ retrieved }) => {
+      resolve(retrieved);
+      return { receive() {} };
+    });
+  });
 }

@@ -1,15 +1,9 @@
 /** The nodes of each tier, and the code that they run. */
-import {
-  InvalidTopologyError,
-  type NodeSpec,
-  type RoomId,
-  type Topology,
-  withStableStorage,
-} from '../../contract/index.ts';
+import { InvalidTopologyError, type NodeSpec, type RoomId, type Topology } from '../../contract/index.ts';
 import { ChannelServer } from './channel-server.ts';
 import { ChannelClient } from './client.ts';
 import type { Config, TimerSettings } from './config.ts';
-import { Database, type Table } from './database.ts';
+import { Database } from './database.ts';
 import { ChannelGateway } from './gateway.ts';
 import type { ChannelPacket } from './packets.ts';
 import { RingManager } from './ring.ts';
@@ -26,12 +20,7 @@ export function layout(topology: Topology, replacements: Replacements = {}): rea
   const instances = (prefix: string, ids: readonly number[], spec: Omit<NodeSpec<ChannelPacket>, 'name'>) =>
     ids.map((_, index) => ({ name: `${prefix}${index + 1}`, ...spec }));
   return [
-    {
-      name: 'db',
-      role: 'replica',
-      tier: 'database',
-      boot: (host) => withStableStorage(host, new Map() as Table, (storage) => new classes.Database(host, storage)),
-    },
+    { name: 'db', role: 'replica', tier: 'database', boot: (host) => classes.Database.open(host) },
     { name: 'ring', role: 'server', tier: 'ring', boot: (host) => new RingManager(host, config) },
     ...instances('web', config.webServers, {
       role: 'server',

@@ -5,7 +5,7 @@ import type { CachedRoom } from './cached-room.ts';
 import { ChannelServer } from './channel-server.ts';
 import { ChannelClient } from './client.ts';
 import type { TrackedCursor } from './cursor.ts';
-import { Database } from './database.ts';
+import { Database, type Insertion } from './database.ts';
 import { layout, type Replacements } from './layout.ts';
 import { type ChannelPacket, type ChannelPacketOf, lastIdOf, type PositionRange } from './packets.ts';
 import { WebServer } from './web-server.ts';
@@ -42,9 +42,9 @@ class DatabaseWithoutUniqueIds extends Database {
 }
 
 class DatabaseWithAsynchronousCommit extends Database {
-  protected override commit(done: () => void): void {
-    super.commit(() => undefined);
-    done();
+  protected override commit(insertion: Insertion): Promise<void> {
+    void super.commit(insertion);
+    return Promise.resolve();
   }
 }
 
