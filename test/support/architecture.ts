@@ -211,6 +211,12 @@ const bannedGlobals = new Set([
   'globalThis',
 ]);
 
+/** Protocol code gets the simulator's `Promise`. The build compiles `await` only in `protocols`. */
+const simulatedIn: ReadonlyMap<string, readonly string[]> = new Map([
+  ['contract', ['Promise']],
+  ['protocols', ['Promise', 'async', 'await']],
+]);
+
 const allowedMath = new Set(['floor', 'min', 'max', 'abs', 'imul', 'sqrt', 'trunc', 'round', 'ceil', 'clz32']);
 
 /** Every breach in these files, but for the exempted; and the exemptions that exempt nothing. */
@@ -253,7 +259,10 @@ function inspectFile({ path, text }: SourceFile, layers: Layers): Breach[] {
   checkSpreads(program, report);
   checkDeclarations(program, report);
   if (folder !== 'cli') checkPrinting(program, report);
-  if (pureFolders.has(folder)) checkBans(program, report);
+  const reportBan: Report = (rule, at, what) => {
+    if (!simulatedIn.get(folder)?.includes(what)) report(rule, at, what);
+  };
+  if (pureFolders.has(folder)) checkBans(program, reportBan);
   return breaches;
 }
 
