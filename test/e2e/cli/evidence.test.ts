@@ -65,7 +65,13 @@ describe('the block of a protocol', () => {
     const facts = factsOf(await firstEntryOf(temporaryFolder(), 'run', 'channel-crash', ...options));
     expect(facts).toMatch(/before any server had it in stable storage; db had it there [\d.]+ ms later/);
     expectInOrder(facts, /^c1 reports c1-1 as acknowledged/, /^cs1 → db insert/, /^✗ db syncs .* c1-1 durable/);
-    expect(facts).toMatch(/^db had c1-1 .*\(synced at \S+\); durably only from /m);
+    expect(facts).toMatch(/^db had c1-1 .* in main.durable-log .*\(synced at \S+\)$/m);
+  });
+
+  it('shows that a stable value is durable only after its rename', async () => {
+    const facts = factsOf(await firstEntryOf(projectWith('early-delivery'), 'run', 'tutti.yaml'));
+    expectInOrder(facts, /^✗ c\d syncs the directory, which makes its copy of \S+ durable/);
+    expect(facts).toMatch(/^c\d had .*\(synced at \S+\); durably only from /m);
   });
 
   it('marks the early acknowledgement if the server is busy when that sync completes', async () => {
@@ -76,9 +82,10 @@ describe('the block of a protocol', () => {
   });
 
   it('does not deny a write that a power loss has interrupted', async () => {
-    const options = ['--mutant', 'asynchronous-commit'];
+    // With this seed, the stalled write reaches the cache, and the power loss destroys it there.
+    const options = ['--mutant', 'asynchronous-commit', '--seed', '2'];
     const facts = factsOf(await firstEntryOf(temporaryFolder(), 'run', 'database-power-loss', ...options));
-    expect(facts).toContain('the bytes of c1-1 in stable-storage.new');
+    expect(facts).toContain('the bytes of c1-1 in main.durable-log');
     expect(facts).not.toContain('No write');
   });
 

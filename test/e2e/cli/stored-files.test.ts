@@ -87,6 +87,11 @@ it.each([
   expect(await replay(service)).toMatchObject({ changes });
 });
 
+it('a race that needs the slower commit of the released channel-servers is inconclusive, and not fixed', async () => {
+  const file = 'races/channels-power-loss+no-gap-repair-not-delivered-network+power-loss.json';
+  expect(await project('c9aebca74').replay(file)).toMatchObject({ answer: 'cannot-run', changes: unedited });
+});
+
 it("an edit of a user's own protocol named rooms is a change of the system", async () => {
   const { edit, replay } = project('4aa8d6bbc');
   edit('rooms.mjs', ', host.id]', ']');
