@@ -12,7 +12,7 @@ import { frameOverheadBytes, readFrame, writeFrame } from './bytes/frame.ts';
 import { decodePlainValue, encodePlainList, encodePlainValue } from './bytes/plain-value.ts';
 import { ByteReader } from './bytes/reader.ts';
 import { ByteWriter } from './bytes/writer.ts';
-import type { Disk, DiskCallback } from './disk.ts';
+import type { CallbackDisk, DiskCallback } from './disk.ts';
 import type { AnyPacket, Host } from './process.ts';
 
 /** A list of entries that survives crashes and power losses. */
@@ -61,10 +61,10 @@ export function openLog<Entry>(host: LogHost, name = 'main'): Promise<DurableLog
   });
 }
 
-type LogHost = Pick<Host<AnyPacket>, 'disk' | 'setTimer' | 'random'>;
+type LogHost = Pick<Host<AnyPacket>, 'setTimer' | 'random'> & { readonly disk: CallbackDisk };
 
 /** Two writers would overwrite each other's batches. Copies of a host share their disk. */
-const openNames = new WeakMap<Disk, Set<string>>();
+const openNames = new WeakMap<CallbackDisk, Set<string>>();
 
 /** The checker reads the files with this extension. */
 export const logExtension = 'durable-log';
