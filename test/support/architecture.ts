@@ -211,11 +211,8 @@ const bannedGlobals = new Set([
   'globalThis',
 ]);
 
-/** Protocol code gets the simulator's `Promise`. The build compiles `await` only in `protocols`. */
-const simulatedIn: ReadonlyMap<string, readonly string[]> = new Map([
-  ['contract', ['Promise']],
-  ['protocols', ['Promise', 'async', 'await']],
-]);
+/** Built-in protocols get the simulator's `Promise`, and the build compiles their `await`. */
+const simulatedInProtocols = new Set(['Promise', 'async', 'await']);
 
 const allowedMath = new Set(['floor', 'min', 'max', 'abs', 'imul', 'sqrt', 'trunc', 'round', 'ceil', 'clz32']);
 
@@ -260,7 +257,7 @@ function inspectFile({ path, text }: SourceFile, layers: Layers): Breach[] {
   checkDeclarations(program, report);
   if (folder !== 'cli') checkPrinting(program, report);
   const reportBan: Report = (rule, at, what) => {
-    if (!simulatedIn.get(folder)?.includes(what)) report(rule, at, what);
+    if (folder !== 'protocols' || !simulatedInProtocols.has(what)) report(rule, at, what);
   };
   if (pureFolders.has(folder)) checkBans(program, reportBan);
   return breaches;

@@ -15,7 +15,7 @@ import {
 const exemptions: readonly Exemption[] = [
   exempt('src/simulator/sandbox/switches.ts', 'globalThis', 'finds the functions that it replaces'),
   exempt('src/simulator/sandbox/bans.ts', 'Object.getOwnPropertyNames', 'replaces each function, in any order'),
-  ...['contract/disk', 'contract/stable-storage', 'simulator/runtime/awaitables'].map((name) =>
+  ...['contract/disk', 'contract/durable-log', 'contract/stable-storage', 'simulator/runtime/awaitables'].map((name) =>
     exempt(`src/${name}.ts`, 'Promise', 'runs inside protocol code, which gets the simulated one'),
   ),
   ...[
