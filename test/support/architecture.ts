@@ -211,6 +211,9 @@ const bannedGlobals = new Set([
   'globalThis',
 ]);
 
+/** Built-in protocols get the simulator's `Promise`, and the build compiles their `await`. */
+const simulatedInProtocols = new Set(['Promise', 'async', 'await']);
+
 const allowedMath = new Set(['floor', 'min', 'max', 'abs', 'imul', 'sqrt', 'trunc', 'round', 'ceil', 'clz32']);
 
 /** Every breach in these files, but for the exempted; and the exemptions that exempt nothing. */
@@ -253,7 +256,10 @@ function inspectFile({ path, text }: SourceFile, layers: Layers): Breach[] {
   checkSpreads(program, report);
   checkDeclarations(program, report);
   if (folder !== 'cli') checkPrinting(program, report);
-  if (pureFolders.has(folder)) checkBans(program, report);
+  const reportBan: Report = (rule, at, what) => {
+    if (folder !== 'protocols' || !simulatedInProtocols.has(what)) report(rule, at, what);
+  };
+  if (pureFolders.has(folder)) checkBans(program, reportBan);
   return breaches;
 }
 

@@ -15,7 +15,7 @@ import {
 const exemptions: readonly Exemption[] = [
   exempt('src/simulator/sandbox/switches.ts', 'globalThis', 'finds the functions that it replaces'),
   exempt('src/simulator/sandbox/bans.ts', 'Object.getOwnPropertyNames', 'replaces each function, in any order'),
-  ...['contract/disk', 'contract/stable-storage', 'simulator/runtime/awaitables'].map((name) =>
+  ...['contract/disk', 'contract/durable-log', 'contract/stable-storage', 'simulator/runtime/awaitables'].map((name) =>
     exempt(`src/${name}.ts`, 'Promise', 'runs inside protocol code, which gets the simulated one'),
   ),
   ...[
@@ -216,6 +216,7 @@ describe('the checker sees', () => {
     ['src/run/x.ts', '\nasync function f() {}', '2 bans: async'],
     ['src/run/x.ts', 'const f = async () => 1;', '1 bans: async'],
     ['src/run/x.ts', 'class A { async f() {} }', '1 bans: async'],
+    ['src/contract/x.ts', 'async function f() {}', '1 bans: async'],
     ['src/run/x.ts', 'await 1;', '1 bans: await'],
     ['src/run/x.ts', 'for await (const x of []) {}', '1 bans: await'],
     ['src/simulator/x.ts', 'let p: Promise<void>;', '1 bans: Promise'],
@@ -263,6 +264,7 @@ describe('the checker lets pass', () => {
     ],
     ['src/simulator/random/hash.ts', `import seedrandom from 'seedrandom';`],
     ['src/search/x.ts', `import { Worker } from 'node:worker_threads'; const f = async () => Date.now();`],
+    ['src/protocols/x/x.ts', 'const f = async () => await Promise.resolve();'],
     ['src/simulator/x.ts', '// a Promise of Math.random()\nconst s = `await Date`; const r = /for (x in Intl)/;'],
     ['src/simulator/x.ts', 'interface A { Date: number; then(): void } const o = { process: 1 }; o.process;'],
     ['src/simulator/x.ts', 'Object.keys({}).sort(); Object.entries({}).toSorted(); Object.keys({}).length;'],
