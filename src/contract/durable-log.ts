@@ -61,7 +61,8 @@ export function openLog<Entry>(host: LogHost, name = 'main'): Promise<DurableLog
   });
 }
 
-type LogHost = Pick<Host<AnyPacket>, 'setTimer' | 'random'> & { readonly disk: CallbackDisk };
+/** The parts of a host that a log uses. */
+export type LogHost = Pick<Host<AnyPacket>, 'setTimer' | 'random'> & { readonly disk: CallbackDisk };
 
 /** Two writers would overwrite each other's batches. Copies of a host share their disk. */
 const openNames = new WeakMap<CallbackDisk, Set<string>>();

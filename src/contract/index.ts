@@ -13,7 +13,7 @@ export {
   type PromiseDisk,
   withPromises,
 } from './disk.ts';
-export { type DurableLog, openLog } from './durable-log.ts';
+export { type DurableLog, type LogHost, openLog } from './durable-log.ts';
 export type { ErrorOrigin, FindingKey } from './finding-key.ts';
 export {
   allowsMissedMessages,

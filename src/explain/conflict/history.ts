@@ -41,7 +41,8 @@ export function historyOf(graph: HopGraph, node: NodeId, endIndex: number, room?
     else history.push({ kind: 'start', node, index, state, crash: history.at(-1) });
   }
   dropUnfinishedStart(history);
-  return history;
+  // A process that starts asynchronously gets a `state` method, even if its handlers turn out to have none.
+  return history.every(({ state }) => state === null) ? [] : history;
 }
 
 /** A process that lacks fields of its predecessor may still be reading its disk, so its state proves no loss. */

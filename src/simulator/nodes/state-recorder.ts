@@ -102,11 +102,9 @@ function readState(
 ): SizedSnapshot | undefined {
   let read: SizedSnapshot | undefined;
   try {
-    read = runGuarded(() => {
-      // A process that starts asynchronously has this method before it knows whether it will have a state.
-      const state = typeof running.state === 'function' ? running.state() : undefined;
-      return state === undefined && previous === undefined ? undefined : sizedSnapshotOf(state, previous, keptKeys);
-    });
+    read = runGuarded(() =>
+      typeof running.state === 'function' ? sizedSnapshotOf(running.state(), previous, keptKeys) : undefined,
+    );
   } catch (thrown) {
     read = { snapshot: placeholder(`state() throws ${describeThrown(thrown)}`), sizeItems: 0 };
   }

@@ -28,7 +28,7 @@ function protocolWith(start: string, head = '', files: Record<string, string> = 
   return join(temporaryFolder({ '.git/HEAD': '', 'room.ts': text, ...files }), 'room.ts');
 }
 
-const small = { topology: { clients: 2, rooms: 1 }, workload: { broadcasts: 2, from: '5s' } };
+const small = { topology: { clients: 2, rooms: 1 }, workload: { broadcasts: 2, from: '5s' } } as const;
 
 function printedBy(protocol: string, scenario: object = {}, seed = 1): unknown[] {
   const log = vi.spyOn(console, 'log').mockImplementation(() => {});
@@ -314,6 +314,7 @@ describe('a race across an `await`', () => {
       return { file, digest: JSON.parse(readFileSync(join(folder, file), 'utf8')).digest };
     };
     const { file, digest } = await failureWith('0');
+    expect((await tuttiIn(folder, ['replay', file])).out).not.toContain('The states while');
     expect((await failureWith('2')).digest).toBe(digest);
 
     await tuttiIn(folder, ['replay', file, '--shrink']);

@@ -26,7 +26,7 @@ export function resultsOf(main: string): { readonly real: unknown; readonly simu
   const printed = execFileSync(process.execPath, ['real.mjs'], { cwd: folder, env, encoding: 'utf8' });
   const log = vi.spyOn(console, 'log').mockImplementation(() => {});
   try {
-    const scenario = { topology: { clients: 1, rooms: 1 }, workload: { broadcasts: 1, from: '60s' } };
+    const scenario = { topology: { clients: 1, rooms: 1 }, workload: { broadcasts: 1, from: '60s' } } as const;
     expect(simulate(scenario, { protocol: join(folder, 'protocol.mjs') }).findings).toEqual([]);
     return { real: JSON.parse(printed), simulated: JSON.parse(log.mock.calls[0]?.[0] ?? 'null') };
   } finally {

@@ -14,7 +14,7 @@ function violationsOf(act: (host: Host<AnyPacket>) => void) {
 
 const here = expect.stringMatching(/promises\.test\.ts:\d+:\d+$/);
 const description =
-  'begins a real promise; tutti simulates only the `async` functions that it compiles, so give it the path of the protocol';
+  "begins a real promise; tutti must compile an `async` function, so pass the protocol by its path, as in { protocol: './room.ts' }";
 const violation = {
   check: 'asynchronous',
   description: `n1 ${description}`,
