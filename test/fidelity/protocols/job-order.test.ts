@@ -101,7 +101,7 @@ function moduleOf(programs: readonly string[], setTimer: string): string {
 }
 
 it.each(['setImmediate', 'setTimeout'])('with %s', async (setTimer) => {
-  const programs = await fc.sample(statements, 600);
+  const programs = await fc.sample(statements, { numRuns: 600 });
   const { real, simulated } = resultsOf(moduleOf(programs, setTimer)) as Record<string, string[][]>;
   expect(real?.flat().length).toBeGreaterThan(20 * programs.length);
   const differing = programs.filter((_, nth) => String(simulated?.[nth]) !== String(real?.[nth]));
