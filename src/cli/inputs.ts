@@ -4,7 +4,7 @@ import { InputError, withInputErrors } from '../api/inputs.ts';
 import { unlessFileError } from '../base/files/file-error.ts';
 import { ancestorsOf, contains, withForwardSlashes } from '../base/files/folders.ts';
 import { kindOfPath, readFolder, readText } from '../base/files/read.ts';
-import { linuxExamplesFolder, shippedFolder, shippedScenarios } from '../base/installation/shipped-scenarios.ts';
+import { optionalFolderOf, shippedFolder, shippedScenarios } from '../base/installation/shipped-scenarios.ts';
 import { judgeRun } from '../judge/index.ts';
 import { findingToShow, runCase } from '../run/index.ts';
 import { hasPrograms } from '../scenario/check-programs.ts';
@@ -197,7 +197,7 @@ export interface PlannedScenario {
 export interface PlannedInputs {
   readonly regressions: readonly Regression[];
   readonly scenarios: readonly PlannedScenario[];
-  /** Names the skipped scenarios: tutti's Linux examples, and those in a folder that are marked `large: true`. */
+  /** Names the skipped scenarios: tutti's optional examples, and those in a folder that are marked `large: true`. */
   readonly skippedNote: string | undefined;
 }
 
@@ -217,7 +217,8 @@ export function planScenarios(given: readonly string[], request: ScenarioRequest
   const found = findScenarioFiles(given);
   if (found.errors.length > 0) throw new InputError(found.errors);
   const requested = [...given, ...found.files.filter((file) => !found.inFolders.has(file))];
-  const files = requested.some(isLinuxExample) ? found.files : found.files.filter((file) => !isLinuxExample(file));
+  const skippedFolders = optionalFoldersOf(found.files).difference(optionalFoldersOf(requested));
+  const files = found.files.filter((file) => optionalFoldersOf([file]).isDisjointFrom(skippedFolders));
   const chosenProtocol = request.protocol === undefined ? undefined : chooseProtocol(request.protocol);
   const scenarios: PlannedScenario[] = [];
   const regressions: Regression[] = [];
@@ -267,10 +268,7 @@ export function planScenarios(given: readonly string[], request: ScenarioRequest
       `their names are ${names}`,
     );
   }
-  const skipped = [
-    ...(files.length < found.files.length ? ['examples/linux'] : []),
-    ...(large.length > 0 ? [`large scenarios: ${large.join(', ')}`] : []),
-  ];
+  const skipped = [...skippedFolders, ...(large.length > 0 ? [`large scenarios: ${large.join(', ')}`] : [])];
   const skippedNote = skipped.length === 0 ? undefined : `skipped ${skipped.join(' and ')}; to run one, name its file`;
   return { regressions, scenarios, skippedNote };
 }
@@ -284,8 +282,9 @@ function isOwnRegression(file: string, given: readonly string[], files: readonly
   return findScenarioFiles(ownScenarioPaths()).files.some(isBeside);
 }
 
-function isLinuxExample(path: string): boolean {
-  return join(realpathSync(dirname(path)), basename(path), sep).startsWith(linuxExamplesFolder + sep);
+function optionalFoldersOf(paths: readonly string[]): ReadonlySet<string> {
+  const folders = paths.map((path) => optionalFolderOf(join(realpathSync(dirname(path)), basename(path))));
+  return new Set(folders.filter((folder) => folder !== undefined));
 }
 
 export interface PreparedFailure extends FailureFile {

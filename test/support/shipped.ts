@@ -1,7 +1,7 @@
 import { relative, resolve } from 'node:path';
 import { prepareScenario } from '../../src/api/inputs.ts';
 import { withForwardSlashes } from '../../src/base/files/folders.ts';
-import { linuxExamplesFolder, shippedScenarios } from '../../src/base/installation/shipped-scenarios.ts';
+import { optionalFolderOf, shippedScenarios } from '../../src/base/installation/shipped-scenarios.ts';
 import { scenarioOfRun } from '../../src/run/index.ts';
 import type { Scenario } from '../../src/scenario/index.ts';
 import { caseOfSeed } from '../../src/search/load/generated.ts';
@@ -11,9 +11,13 @@ export const shippedFiles: ReadonlyMap<string, string> = new Map(
   [...shippedScenarios()].map(([name, file]) => [name, withForwardSlashes(relative('.', file))]),
 );
 
-/** Without the examples that need Linux and installed servers. */
+/** Without the examples that need Linux and installed servers, or the packages of the fixtures. */
 export const portableFiles: ReadonlyMap<string, string> = new Map(
-  [...shippedFiles].filter(([, file]) => !resolve(file).startsWith(linuxExamplesFolder)),
+  [...shippedFiles].filter(([, file]) => optionalFolderOf(resolve(file)) === undefined),
+);
+
+export const linuxFiles: ReadonlyMap<string, string> = new Map(
+  [...shippedFiles].filter(([, file]) => optionalFolderOf(resolve(file)) === 'examples/linux'),
 );
 
 /** The file of a scenario: shipped ones are given by name, others by their file. */

@@ -4,10 +4,10 @@ import { simulate } from '../../../src/api/index.ts';
 import { catalogue } from '../../../src/scenario/fault-catalogue.ts';
 import { describeLinux } from '../../fidelity/linux/compare.ts';
 import { inRotation } from '../../support/rotation.ts';
-import { portableFiles, shippedFiles } from '../../support/shipped.ts';
+import { linuxFiles } from '../../support/shipped.ts';
 
 const isLarge = (file: string) => /^large: true$/m.test(readFileSync(file, 'utf8'));
-const examples = [...shippedFiles].filter(([name, file]) => !portableFiles.has(name) && !isLarge(file));
+const examples = [...linuxFiles].filter(([, file]) => !isLarge(file));
 const pages = examples.filter(([, file]) => file.includes('/web-chat/'));
 const servers = examples.filter((example) => !pages.includes(example));
 
