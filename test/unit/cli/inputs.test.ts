@@ -52,6 +52,12 @@ describe('the name of a scenario', () => {
 });
 
 describe('scenario files', () => {
+  it('of the examples that need npm packages are skipped in a folder above them', () => {
+    const { scenarios, skippedNote } = planScenarios(['scenarios/examples/protocol'], {});
+    expect(scenarios.map(({ prepared }) => prepared.scenario.name)).toEqual(['gateways-first', 'server-first']);
+    expect(skippedNote).toBe('skipped examples/protocol/packages; to run one, name its file');
+  });
+
   it('of a folder come before those of its subfolders; single files keep their order', () => {
     const folder = temporaryFolder({
       's/b.yaml': '',
