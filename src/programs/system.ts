@@ -10,6 +10,7 @@ import { nextVersionOf, versionsOf } from '../scenario/programs.ts';
 import { checkOnHost } from '../scenario/readiness.ts';
 import type { ProgramPlan, ReadyCheck } from '../scenario/types.ts';
 import type { ProgramNodeSpec, RunCost, SystemLayout, SystemUnderTest } from '../simulator/index.ts';
+import { runUnguarded } from '../simulator/sandbox/guard.ts';
 import { Accounts, defaultAccount } from './accounts.ts';
 import { containerAccount, containerProcess, imageOfProgram, withImageDefaults } from './container.ts';
 import { Dependencies } from './dependencies.ts';
@@ -114,7 +115,8 @@ export function programSystem(
     ({ clients, rooms }, needMachines) => {
       const placed = place(programs, { clients, rooms, to, needMachines });
       const roomNames = rooms.map(({ name }) => name);
-      return layoutOf(programs, placed, setups, roomNames, sources);
+      // This reads files and resolves modules, which may call the hooks of a test runner.
+      return runUnguarded(() => layoutOf(programs, placed, setups, roomNames, sources));
     };
   const system: SystemUnderTest = {
     ...systemTraits,

@@ -29,7 +29,8 @@ export const platform: Platform = {
     const stop = promiseHooks.onInit(onCreated);
     return () => void stop();
   },
-  modules: { load, syncExports: syncBuiltinESMExports },
+  // Unlike `require`, this calls no hooks of a test runner, which would get simulated promises.
+  modules: { load: process.getBuiltinModule, syncExports: syncBuiltinESMExports },
   process,
   // Most commands inflate nothing, and start faster without this package.
   get zlib() {
