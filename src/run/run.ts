@@ -68,8 +68,9 @@ function judged(execution: Execution, options: RunOptions): FinishedRun {
 }
 
 function rejectRealPromises({ findings }: RunResult): void {
-  const finding = findings.find(({ check }) => check === 'asynchronous');
-  if (finding !== undefined) throw new SetupError(finding.description);
+  if (!findings.some(({ check }) => check === 'asynchronous')) return;
+  const remedy = "pass the protocol by its path from the current folder, as in { protocol: './room.ts' }";
+  throw new SetupError(`tutti must compile a protocol that has \`async\` functions, so ${remedy}`);
 }
 
 function resultOf(options: RunOptions, execution: Execution): RunResult {

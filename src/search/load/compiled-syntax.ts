@@ -1,4 +1,4 @@
-/** Reads the syntax of compiled code, for two things that swc does not provide. */
+/** Reads the syntax of compiled code, for what swc does not provide. */
 import { createRequire } from 'node:module';
 import type { AnyNode } from 'acorn';
 import type { AncestorVisitors } from 'acorn-walk';
@@ -10,23 +10,49 @@ const require = createRequire(import.meta.url);
 function visit(code: string, visitors: AncestorVisitors<unknown>): void {
   const { parse } = require('acorn') as typeof import('acorn');
   const { ancestor } = require('acorn-walk') as typeof import('acorn-walk');
-  ancestor(parse(code, { ecmaVersion: 'latest', sourceType: 'commonjs', locations: true }), visitors);
+  // V8 reports an `await` at the top level later, with its line.
+  const lenient = { allowAwaitOutsideFunction: true, allowReturnOutsideFunction: true };
+  ancestor(parse(code, { ecmaVersion: 'latest', locations: true, ...lenient }), visitors);
 }
 
-/** `return value` in an async generator awaits the value before any `catch` or `finally` runs, which swc leaves out. */
-export function withAwaitedReturns(code: string): string {
-  if (!code.includes('_wrap_async_generator')) return code;
+/** Corrects three differences between the generators of swc and `async` functions. All lines keep their numbers. */
+export function withCorrectedLowering(code: string): string {
+  if (!/_async_to_generator|_wrap_async_generator/.test(code)) return code;
   const insertions: [offset: number, text: string][] = [];
+  /** The name of the helper whose result the node calls, as in `helper(function* () {}).call(this)`. */
+  const helperCalledBy = (node: AnyNode | undefined) =>
+    node?.type === 'CallExpression'
+      ? /^_\w*async\w*\._(?=\()/.exec(code.slice(node.start, node.start + 40))?.[0]
+      : undefined;
   visit(code, {
+    // In an async generator, `return value` awaits the value before any `catch` or `finally` runs.
     ReturnStatement({ argument }, _state, ancestors) {
-      const call = ancestors[ancestors.findLastIndex(({ type }) => /Function/.test(type)) - 1] as AnyNode | undefined;
-      const helper = call?.type === 'CallExpression' ? code.slice(call.callee.start, call.callee.end) : '';
-      if (!argument || !/^_wrap_async_generator\d*\._$/.test(helper)) return;
+      const helper = helperCalledBy(
+        ancestors[ancestors.findLastIndex(({ type }) => /Function/.test(type)) - 1] as AnyNode,
+      );
+      if (!argument || !helper?.startsWith('_wrap_async_generator')) return;
       insertions.push([argument.start, ` yield ${helper}.awaited((`], [argument.end, '))']);
     },
+    ArrowFunctionExpression({ start, end, params, body }) {
+      const last = body.type === 'BlockStatement' ? body.body.at(-1) : undefined;
+      const call =
+        last?.type === 'ExpressionStatement'
+          ? last.expression
+          : last?.type === 'ReturnStatement'
+            ? last.argument
+            : body;
+      const helper = helperCalledBy(call ?? undefined);
+      if (!helper?.startsWith('_async_to_generator')) return;
+      // If the arrow uses `super`, swc forgets to return its promise.
+      if (last?.type === 'ExpressionStatement') insertions.push([last.start, 'return ']);
+      // An error in the parameters rejects the promise.
+      if (params.some(({ type }) => type !== 'Identifier'))
+        insertions.push([start, `${helper}.rejecting(`], [end, ')']);
+    },
   });
-  insertions.sort(([one], [other]) => other - one);
-  return insertions.reduce((text, [offset, added]) => text.slice(0, offset) + added + text.slice(offset), code);
+  insertions.sort(([one], [other]) => one - other);
+  const parts = insertions.map(([offset, text], nth) => text + code.slice(offset, insertions[nth + 1]?.[0]));
+  return code.slice(0, insertions[0]?.[0]) + parts.join('');
 }
 
 /**
@@ -55,6 +81,8 @@ function nameGivenBy([parent, ...others]: readonly AnyNode[]): string | undefine
     case 'Property':
     case 'PropertyDefinition':
       return nameOf(parent.key);
+    case 'CallExpression':
+      return nameOf(parent.callee) === 'rejecting' ? nameGivenBy(others) : undefined;
     case 'VariableDeclarator':
       return nameOf(parent.id);
     case 'AssignmentExpression':

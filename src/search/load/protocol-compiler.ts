@@ -10,7 +10,7 @@ import { withForwardSlashes } from '../../base/files/folders.ts';
 import { compileErrorOf, loadCompiler, transformsOf } from '../../programs/index.ts';
 import { errorAt, InputError } from '../../scenario/errors.ts';
 import { displayPath } from '../../simulator/sandbox/stack-trace.ts';
-import { withAwaitedReturns } from './compiled-syntax.ts';
+import { withCorrectedLowering } from './compiled-syntax.ts';
 
 /** A real cluster keeps its `async` functions, and Node's own modules. */
 export type CompileTarget = 'simulation' | 'real';
@@ -41,6 +41,8 @@ const isTypeScript = (path: string) => /\.[cm]?ts$/.test(path);
 /** JavaScript without these words runs as it is. */
 const newSyntax = /\b(?:async|export|import|using)\b/;
 
+const alwaysEsModule = /\.(?:m[jt]s|ts)$/;
+
 const lowerings = {
   real: ['transform-explicit-resource-management'],
   simulation: [
@@ -53,20 +55,33 @@ const lowerings = {
 /** @throws InputError for a syntax error. */
 export function compileModule(path: string, source: string, target: CompileTarget): CommonJsCode {
   if (path.endsWith('.json'))
-    return { code: `module.exports = JSON.parse(${JSON.stringify(source)});`, mappings: undefined, isEsModule: false };
+    return {
+      code: `module.exports = JSON.parse(${JSON.stringify(source.trim())});`,
+      mappings: undefined,
+      isEsModule: false,
+    };
   const withoutShebang = source.replace(/^#!/, '//');
   if (isInPackage(path) && !isTypeScript(path) && !newSyntax.test(source))
     return { code: withoutShebang, mappings: undefined, isEsModule: false };
   const options = swcOptionsOf(path, target);
   try {
     const { code, map = '{}' } = loadCompiler().transformSync(withoutShebang, options);
-    const isEsModule = /^\s*(?:import\s*[\w{*'"]|export\b)/m.test(source) || /\.m[jt]s$/.test(path);
-    return { code: withAwaitedReturns(code), mappings: JSON.parse(map).mappings, isEsModule };
+    const isEsModule = /(?:^[ \t]*|[;}])(?:import\b\s*[\w{*'"]|export\b)/m.test(source) || alwaysEsModule.test(path);
+    return {
+      code: withCorrectedLowering(isEsModule ? inOwnBlock(code) : code),
+      mappings: JSON.parse(map).mappings,
+      isEsModule,
+    };
   } catch (report) {
     const { message, line, column } = compileErrorOf(report);
     const location = { file: displayPath(path), line, column };
     throw new InputError([errorAt(location, `syntax error: ${message}`, 'correct the syntax')]);
   }
+}
+
+/** An ES module may declare `module` or `__dirname`, which are parameters of the function around its code. */
+function inOwnBlock(code: string): string {
+  return `"use strict";{${code.replace(/^"use strict";/, '')}\n}`;
 }
 
 /** The names that the code requires. A comment or a string may add wrong ones, and computed names are missing. */
@@ -82,7 +97,7 @@ function swcOptionsOf(path: string, target: CompileTarget): Options {
     sourceMaps: true,
     inputSourceMap: false,
     inlineSourcesContent: false,
-    isModule: /\.(?:m[jt]s|ts)$/.test(path) || 'unknown',
+    isModule: alwaysEsModule.test(path) || 'unknown',
     module: { type: 'commonjs' },
     // With this target, swc changes nothing but the listed features.
     env: { targets: { chrome: '140' }, include: lowerings[target] },

@@ -7,6 +7,7 @@ import { withForwardSlashes } from '../../base/files/folders.ts';
 import { readText } from '../../base/files/read.ts';
 import { errorAt, InputError } from '../../scenario/errors.ts';
 import { generatedCodeOf } from '../../simulator/runtime/generated-code.ts';
+import { moduleFunctions } from '../../simulator/runtime/globals.ts';
 import {
   type CompiledModule,
   type ImportedModule,
@@ -89,12 +90,20 @@ export class ProtocolFiles {
     const isSimulated = this.#target === 'simulation';
     const shipped = shippedImportOf(specifier, isSimulated);
     if (shipped !== undefined) return this.#moduleAt(shipped, true);
-    if (isBuiltin(specifier)) return loadedByNode(specifier);
+    if (isBuiltin(specifier)) return isSimulated ? simulatedBuiltin(specifier) : loadedByNode(specifier);
     const path = findImport(specifier, importer, isEsModule);
     if (!path.endsWith('.node')) return this.#moduleAt(path, isShipped);
     if (isSimulated) throw refuseCall('banned', 'loads a native addon', `use plain JavaScript, ${programAdvice}`);
     return loadedByNode(path);
   }
+}
+
+/** The functions of Node's modules are switches. But the fake timers of a test replace those of the timers. */
+function simulatedBuiltin(specifier: string): ImportedModule {
+  const name = specifier.replace(/^node:/, '');
+  if (name !== 'timers' && name !== 'timers/promises') return loadedByNode(specifier);
+  const exports: unknown = { ...require(specifier), ...moduleFunctions[name] };
+  return { exportsOf: () => exports };
 }
 
 function loadedByNode(specifier: string): ImportedModule {

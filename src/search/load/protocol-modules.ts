@@ -31,6 +31,7 @@ const portedModules = [
   'assert/strict',
   'buffer',
   'crypto',
+  'diagnostics_channel',
   'events',
   'os',
   'path',

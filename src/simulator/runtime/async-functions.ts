@@ -45,6 +45,18 @@ function asyncFunctionOf(start: BodyFunction) {
   };
 }
 
+/** For an arrow function, whose parameters the compiler leaves outside the generator. */
+function rejecting(arrow: (...values: unknown[]) => unknown): unknown {
+  const call = (...values: unknown[]) => {
+    try {
+      return arrow(...values);
+    } catch (error) {
+      return rejectedWith(error);
+    }
+  };
+  return Object.defineProperty(call, 'length', { value: arrow.length });
+}
+
 function rejectedWith(reason: unknown): SimulatedPromise {
   const promise = newPromise();
   rejectPromise(promise, reason);
@@ -245,7 +257,7 @@ const awaited = (value: unknown) => new Signal('await', value);
 
 /** By the name of swc's helper. */
 export const asyncHelpers = {
-  _async_to_generator: asyncFunctionOf,
+  _async_to_generator: Object.assign(asyncFunctionOf, { rejecting }),
   _wrap_async_generator: Object.assign(asyncGeneratorFunctionOf, { awaited }),
   _await_async_generator: awaited,
   _async_generator_delegate: delegateTo,

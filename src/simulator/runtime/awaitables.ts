@@ -3,7 +3,7 @@
  * promise. These run only inside protocol code, where `Promise` is the simulated one.
  */
 import { Queue } from '../../base/queue.ts';
-import { delayUsOf, Timeout, timerNameOf, turnUs } from './timers.ts';
+import { delayUsOf, Timeout, timerFunctions, timerNameOf, turnUs } from './timers.ts';
 
 type Listener = (...values: unknown[]) => void;
 type Emitter =
@@ -15,7 +15,7 @@ export interface AbortOptions {
 }
 
 /** Starts an activity, and returns the function that stops it. */
-type Start = (onValue: (value: unknown) => void, onError: (error: unknown) => void) => () => void;
+type Start = (onValue: (value: unknown) => void, onEnd: (...errors: unknown[]) => void) => () => void;
 
 function abortErrorOf({ reason }: AbortSignal): Error {
   return Object.assign(new Error('The operation was aborted', { cause: reason }), {
@@ -96,10 +96,11 @@ function listen(emitter: Emitter, name: string, listener: Listener): () => void 
   return () => emitter.removeEventListener(name, listener);
 }
 
-function eventsOf(emitter: Emitter, name: string): Start {
-  return (onValue, onError) => {
+function eventsOf(emitter: Emitter, name: string, closingNames: readonly string[] = []): Start {
+  return (onValue, onEnd) => {
     const stops = [listen(emitter, name, (...values) => onValue(values))];
-    if (name !== 'error' && 'on' in emitter) stops.push(listen(emitter, 'error', onError));
+    if (name !== 'error' && 'on' in emitter) stops.push(listen(emitter, 'error', (error) => onEnd(error)));
+    for (const closing of closingNames) stops.push(listen(emitter, closing, () => onEnd()));
     return () => {
       for (const stop of stops) stop();
     };
@@ -117,7 +118,8 @@ export const eventFunctions = {
   /** Node's version is an async function that returns a promise, which takes two more jobs. */
   once: (emitter: Emitter, name: string, options: AbortOptions = {}) =>
     new Promise((resolve) => resolve(firstOf(eventsOf(emitter, name), options))),
-  on: (emitter: Emitter, name: string, options: AbortOptions = {}) => allOf(eventsOf(emitter, name), options),
+  on: (emitter: Emitter, name: string, options: AbortOptions & { close?: string[] } = {}) =>
+    allOf(eventsOf(emitter, name, options.close), options),
 };
 
 function afterDelay(ms?: number, value?: unknown, options: AbortOptions = {}): Promise<unknown> {
@@ -150,8 +152,9 @@ const promisifySymbol = Symbol.for('nodejs.util.promisify.custom');
 
 export function promisify(original: unknown): unknown {
   if (typeof original !== 'function') throw new TypeError('The "original" argument must be of type function');
-  if (original === globalThis.setTimeout) return timerPromises.setTimeout;
-  if (original === globalThis.setImmediate) return timerPromises.setImmediate;
+  if (original === globalThis.setTimeout || original === timerFunctions.setTimeout) return timerPromises.setTimeout;
+  if (original === globalThis.setImmediate || original === timerFunctions.setImmediate)
+    return timerPromises.setImmediate;
   return (
     Reflect.get(original, promisifySymbol) ??
     function (this: unknown, ...values: unknown[]) {

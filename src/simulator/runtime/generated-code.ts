@@ -22,7 +22,8 @@ export function generatedCodeOf(
     toSource(line, column) {
       if (mappings === undefined) return { line, column };
       lines ??= decode(mappings);
-      const segments = lines[line - 1] ?? [];
+      // The compiler adds some lines, which belong to the statement before them.
+      const segments = lines.slice(0, line).findLast(({ length }) => length > 0) ?? [];
       const [, , sourceLine, sourceColumn] = segments.findLast(([start]) => start < column) ?? segments[0] ?? [];
       if (sourceLine === undefined || sourceColumn === undefined) return undefined;
       return { line: sourceLine + 1, column: sourceColumn + 1 };

@@ -31,6 +31,7 @@ export const moduleFunctions = {
 const functions: Readonly<Record<string, object>> = {
   '': { ...timerFunctions, queueMicrotask },
   AbortSignal: { timeout: timeoutSignal },
+  Buffer: { allocUnsafe: (size: number) => Buffer.alloc(size), allocUnsafeSlow: (size: number) => Buffer.alloc(size) },
   'crypto.__proto__': webCryptoFunctions,
   Date: { now: nowMs, parse: parseDate },
   'Date.prototype': dateMethods,
@@ -39,7 +40,7 @@ const functions: Readonly<Record<string, object>> = {
   Math: { random },
   'performance.__proto__': { now: monotonicMs },
   // Node's own modules call this too, for example to throw the error of an event listener.
-  'node:process': { nextTick, hrtime, uptime: osFunctions.uptime, emitWarning() {} },
+  'node:process': { nextTick, hrtime, uptime: osFunctions.uptime, emitWarning() {}, cwd: () => '/' },
   'node:process.hrtime': { bigint: hrtime.bigint },
   'node:timers/promises.scheduler.__proto__': scheduler,
   'Temporal.Now': { instant: () => instantAt(currentScope().wallClockUs()) },
@@ -63,12 +64,22 @@ const localeMethods: readonly (readonly [owner: string, name: string, position: 
   ),
 ];
 
+/** A test may replace these with fake timers, before or after the installation. Protocol code never sees those. */
+const fakeableGlobals = Object.fromEntries(
+  [...Object.keys(timerFunctions), 'queueMicrotask', 'Date', 'performance'].map((name) => [
+    name,
+    Reflect.get(globalThis, name),
+  ]),
+);
+
 let isInstalled = false;
 
 /** Installs the simulated globals and the bans, once. */
 export function installGlobals(): void {
   if (isInstalled) return;
   isInstalled = true;
+  const present = Object.keys(fakeableGlobals).map((name) => [name, Reflect.get(globalThis, name)] as const);
+  Object.assign(globalThis, fakeableGlobals);
   for (const [path, members] of Object.entries(functions)) {
     const owner = ownerOf(path);
     for (const [name, simulated] of Object.entries(members))
@@ -78,6 +89,13 @@ export function installGlobals(): void {
   switchConstructors();
   switchProperties();
   installBans();
+  for (const [name, value] of present) {
+    const switched: unknown = Reflect.get(globalThis, name);
+    switchProperty(globalThis, name, () => switched);
+    if (value !== Reflect.get(fakeableGlobals, name)) Reflect.set(globalThis, name, value);
+  }
+  // vitest puts the real function back for a moment, whenever it sends a message.
+  switchProperty(ownerOf('node:process'), 'nextTick', () => nextTick);
   platform.modules?.syncExports();
 }
 

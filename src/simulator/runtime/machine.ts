@@ -44,6 +44,7 @@ const listenerMethods = ['on', 'once', 'off', 'addListener', 'prependListener', 
 
 function outputOf(fd: number, print: (text: string) => void): object {
   return {
+    ...Object.fromEntries(listenerMethods.map((name) => [name, () => {}])),
     fd,
     isTTY: false,
     write(text: unknown) {

@@ -5,6 +5,7 @@
  */
 import * as bytes from '../../contract/bytes/index.ts';
 import * as contract from '../../contract/index.ts';
+import { guard } from '../sandbox/guard.ts';
 import { asyncHelpers } from './async-functions.ts';
 import { runJobs } from './jobs.ts';
 import { resetProcess } from './machine.ts';
@@ -94,12 +95,14 @@ class Evaluation {
     const module = { exports: {}, require };
     modules.set(compiled, module);
     const values = [module.exports, require, module, path, path.replace(/[\\/][^\\/]*$/, '')];
+    const violationCount = guard.contractViolations.length;
     try {
       runInScope(new StaticScope(`${this.#seed} ${name}`), () => run.apply(module.exports, values));
     } catch (error) {
       modules.delete(compiled);
       throw error;
     }
+    if (compiled.isPackage) forgiveBannedCalls(violationCount);
     return module.exports;
   }
 
@@ -113,8 +116,18 @@ class Evaluation {
   }
 }
 
+/** A package that has loaded despite a refusal has only probed, for example for an optional native addon. */
+function forgiveBannedCalls(earlierCount: number): void {
+  if (guard.contractViolations.length === earlierCount) return;
+  const others = guard.contractViolations.splice(earlierCount).filter(({ check }) => check !== 'banned');
+  guard.contractViolations.push(...others);
+}
+
+/** Node's `fetch` adds these when a package first touches one of its classes, and cannot add them again. */
+const isOfNode = (name: string | symbol) => typeof name === 'symbol' && String(name.description).startsWith('undici');
+
 /** The globals that modules have added. */
-const addedGlobals = new Set<string>();
+const addedGlobals = new Set<string | symbol>();
 
 /**
  * Some packages, such as Yjs, mark `globalThis` to notice a second copy of themselves. So a module does not see the
@@ -123,11 +136,11 @@ const addedGlobals = new Set<string>();
 function withoutEarlierGlobals<Result>(evaluate: () => Result): Result {
   const earlier = Array.from(addedGlobals, (name) => [name, Reflect.get(globalThis, name)] as const);
   for (const name of addedGlobals) Reflect.deleteProperty(globalThis, name);
-  const before = Object.keys(globalThis);
+  const before = new Set(Reflect.ownKeys(globalThis));
   try {
     return evaluate();
   } finally {
-    for (const name of Object.keys(globalThis)) if (!before.includes(name)) addedGlobals.add(name);
+    for (const name of Reflect.ownKeys(globalThis)) if (!before.has(name) && !isOfNode(name)) addedGlobals.add(name);
     for (const [name, value] of earlier) if (!(name in globalThis)) Reflect.set(globalThis, name, value);
   }
 }

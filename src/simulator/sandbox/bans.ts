@@ -4,6 +4,7 @@
  * and the transcendental functions of `Math`, which differ between engines. tutti finds other differences by running a
  * seed twice.
  */
+import type * as crypto from 'node:crypto';
 import { ioAdvice, programAdvice, refuseUsersCall } from './guard.ts';
 import { ownerOf, switchFunction, switchProperty } from './switches.ts';
 
@@ -70,7 +71,31 @@ const clockBans: readonly Ban[] = [
   { owner: 'Event.prototype', calls: [], reads: ['timeStamp'], advice: clockAdvice },
 ];
 
+const hasNoCallback = (values: readonly unknown[]) => typeof values.at(-1) !== 'function';
+
+/** ECDSA, DSA and RSA-PSS draw random numbers for each signature. */
+function signsWithoutRandomness(key: unknown): boolean {
+  const { createPrivateKey, KeyObject, constants } = ownerOf('node:crypto') as typeof crypto;
+  const { key: inner = key, padding } = Object(key) as { key?: unknown; padding?: number };
+  const parsed = inner instanceof KeyObject ? inner : createPrivateKey(key as string);
+  return /^(?:rsa|ed\d+)$/.test(parsed.asymmetricKeyType ?? '') && padding !== constants.RSA_PKCS1_PSS_PADDING;
+}
+
+const signingAdvice = `OpenSSL would use a thread or its own randomness, so sign synchronously with Ed25519, ${programAdvice}`;
+
 const opensslBans: readonly Ban[] = [
+  {
+    owner: 'node:crypto',
+    calls: ['sign'],
+    advice: signingAdvice,
+    allows: (values) => hasNoCallback(values) && signsWithoutRandomness(values[2]),
+  },
+  {
+    owner: 'node:crypto.Sign.prototype',
+    calls: ['sign'],
+    advice: signingAdvice,
+    allows: ([key]) => signsWithoutRandomness(key),
+  },
   { owner: 'URL', calls: ['createObjectURL'], advice: opensslAdvice },
   {
     owner: 'node:crypto',
@@ -87,7 +112,31 @@ const opensslBans: readonly Ban[] = [
   },
 ];
 
+const zlibStreams = [
+  'BrotliCompress',
+  'BrotliDecompress',
+  'Deflate',
+  'DeflateRaw',
+  'Gunzip',
+  'Gzip',
+  'Inflate',
+  'InflateRaw',
+  'Unzip',
+  'ZstdCompress',
+  'ZstdDecompress',
+];
+
 const promiseBans: readonly Ban[] = [
+  {
+    owner: 'node:crypto',
+    calls: ['decapsulate', 'diffieHellman', 'verify'],
+    advice: promiseAdvice,
+    allows: hasNoCallback,
+  },
+  { owner: 'node:readline', calls: ['createInterface', 'Interface'], advice: promiseAdvice },
+  // A subscription would outlive its run.
+  { owner: 'node:diagnostics_channel', calls: ['subscribe'], advice: machineAdvice },
+  { owner: 'node:diagnostics_channel.Channel.prototype', calls: ['subscribe'], advice: machineAdvice },
   { owner: 'Promise.prototype', calls: ['then', 'catch', 'finally'], advice: promiseAdvice },
   { owner: 'Array', calls: ['fromAsync'], advice: promiseAdvice },
   {
@@ -114,9 +163,7 @@ const promiseBans: readonly Ban[] = [
   },
   {
     owner: 'node:zlib',
-    calls: ['BrotliCompress', 'BrotliDecompress', 'Deflate', 'DeflateRaw', 'Gunzip', 'Gzip', 'Inflate', 'InflateRaw']
-      .concat('Unzip', 'ZstdCompress', 'ZstdDecompress')
-      .map((name) => `create${name}`),
+    calls: zlibStreams.flatMap((name) => [name, `create${name}`]),
     advice: promiseAdvice,
   },
   // The context would not follow simulated promises and timers.

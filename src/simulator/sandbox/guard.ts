@@ -35,7 +35,7 @@ export class HostMisuse extends Error {
 const maxContractViolations = 100;
 
 export const programAdvice = 'or start this code as a program, with `run:`';
-export const ioAdvice = `packets and files must go through the host, so use that, ${programAdvice}`;
+export const ioAdvice = `a protocol has no real sockets or files, so use host.send, host.disk or its settings, ${programAdvice}`;
 
 /** Runs user code other than a handler with the guard on. */
 export function runGuarded<Result>(callback: () => Result): Result {
@@ -100,8 +100,7 @@ export function onRealPromise(promise: Promise<unknown>, hook: AnyFunction): voi
   // A rejection would end the Node process later.
   runUnguarded(() => promise.then(undefined, () => undefined));
   if (!runUnguarded(() => isCalledByUser(site))) return void promiseSites.set(promise, site);
-  const advice =
-    "tutti must compile an `async` function, so pass the protocol by its path, as in { protocol: './room.ts' }";
+  const advice = `tutti can schedule only the code that it has compiled, so import that code, ${programAdvice}`;
   if (!guard.contractViolations.some(({ check }) => check === 'asynchronous'))
     refuseCall('asynchronous', 'begins a real promise', advice, site);
 }

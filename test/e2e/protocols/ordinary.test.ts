@@ -1,5 +1,7 @@
 /** The rules for protocols that use promises, timers, clocks, randomness and packages. */
+import { generateKeyPairSync } from 'node:crypto';
 import { readdirSync, readFileSync, symlinkSync, writeFileSync } from 'node:fs';
+import { registerHooks } from 'node:module';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { describe, expect, it, onTestFinished, vi } from 'vitest';
@@ -80,9 +82,14 @@ describe('a process', () => {
   it('sees one machine everywhere', () => {
     vi.stubEnv('SECRET', 'real');
     onTestFinished(() => void vi.unstubAllEnvs());
-    const start = `console.log(process.env.SECRET, os.hostname(), navigator.platform, process.pid, imported === process);`;
-    const [seen] = printedBy(protocolWith(start, `import os from 'node:os'; import imported from 'node:process';`));
-    expect(seen).toEqual([undefined, 'localhost', 'Linux x86_64', 1, true]);
+    const start = `console.log(process.env.SECRET, os.hostname(), navigator.platform, process.pid, imported === process, resolve('a'));`;
+    const [seen] = printedBy(
+      protocolWith(
+        start,
+        `import os from 'node:os'; import imported from 'node:process'; import { resolve } from 'node:path/posix';`,
+      ),
+    );
+    expect(seen).toEqual([undefined, 'localhost', 'Linux x86_64', 1, true, '/a']);
   });
 
   it('gets promises from its disk, and errors with a code', () => {
@@ -116,6 +123,10 @@ describe('a timer', () => {
   });
 });
 
+const ecKey = JSON.stringify(
+  generateKeyPairSync('ec', { namedCurve: 'P-256' }).privateKey.export({ type: 'pkcs8', format: 'pem' }),
+);
+
 describe('a finding', () => {
   it.each([
     ['an exception', 'await sleep(5); null.field;', 'threw', /TypeError.*room\.ts:4:28/],
@@ -126,6 +137,19 @@ describe('a finding', () => {
     ['an endless chain of ticks', '(function again() { process.nextTick(again); })();', 'limit-exceeded', /jobs/],
     ['a real promise', `await new Blob(['a']).text();`, 'asynchronous', /real promise.*`run:`.*room\.ts:4/],
     ['a thread', `await crypto.subtle.digest('SHA-1', new Uint8Array(1));`, 'banned', /subtle\.digest.*`run:`/],
+    [
+      'a signature with randomness',
+      `(await import('node:crypto')).sign('sha256', Buffer.alloc(1), ${ecKey});`,
+      'banned',
+      /sign\(\).*Ed25519/,
+    ],
+    ['a stream of zlib', `new (await import('node:zlib')).Gzip();`, 'banned', /new zlib\.Gzip/],
+    [
+      'a subscription that would outlive the run',
+      `(await import('node:diagnostics_channel')).channel('a').subscribe(sleep);`,
+      'banned',
+      /subscribe/,
+    ],
   ])('names %s', (_, start, check, description) => {
     expect(firstFindingOf(protocolWith(start, sleeper))).toMatchObject({
       check,
@@ -161,6 +185,30 @@ describe('a finding', () => {
   });
 });
 
+it('ignores the fake timers of a test', () => {
+  const start = `await sleep(100); await delay(100); console.log(new Date().getFullYear(), performance.now() >= 200);`;
+  const protocol = protocolWith(start, `${sleeper} import { setTimeout as delay } from 'node:timers/promises';`);
+  vi.useFakeTimers({ now: 0 });
+  onTestFinished(() => void vi.useRealTimers());
+  expect(printedBy(protocol)[0]).toEqual([2026, true]);
+  expect(Date.now()).toBe(0);
+});
+
+it('calls the module hooks of a test runner with real promises', () => {
+  const seen = new Set();
+  const hooks = registerHooks({
+    resolve(specifier, context, next) {
+      seen.add(Promise);
+      return next(specifier, context);
+    },
+  });
+  onTestFinished(() => hooks.deregister());
+  const pem = generateKeyPairSync('ed25519').privateKey.export({ type: 'pkcs8', format: 'pem' });
+  const start = `console.log(require('node:crypto').sign(null, Buffer.of(1), ${JSON.stringify(pem)}).length);`;
+  expect(printedBy(protocolWith(start))[0]).toBe(64);
+  expect([...seen]).toEqual([Promise]);
+});
+
 it('runs no code of a protocol after its run', async () => {
   const log = vi.spyOn(console, 'log').mockImplementation(() => {});
   onTestFinished(() => log.mockRestore());
@@ -175,7 +223,9 @@ describe('modules', () => {
   const counter = 'let count = 0; exports.next = () => ++count;';
 
   it('are evaluated again in each run, without the globals of the last one', () => {
-    const lib = packageOf(`if (globalThis.hasLib) throw new Error('twice'); globalThis.hasLib = true; ${counter}`);
+    const lib = packageOf(
+      `for (const key of ['hasLib', Symbol.for('lib')]) { if (globalThis[key]) throw new Error('twice'); globalThis[key] = true; } ${counter}`,
+    );
     onTestFinished(() => void Reflect.deleteProperty(globalThis, 'hasLib'));
     const protocol = protocolWith('console.log(next());', `import { next } from 'lib';`, lib);
     expect([printedBy(protocol), printedBy(protocol)]).toEqual([
@@ -237,6 +287,20 @@ describe('modules', () => {
       'through createRequire',
       `import { createRequire } from 'node:module'; const value = createRequire(import.meta.url)('lib');`,
       packageOf('module.exports = 7;'),
+    ],
+    ['JSON with a byte order mark', `import value from './a.json';`, { 'a.json': '\ufeff7' }],
+    [
+      'a module with the names of CommonJS',
+      `import { module as value } from './a.ts';`,
+      {
+        'a.ts':
+          'const __dirname = 3, __filename = import.meta.url, exports = 4, require = 0; export const module = __dirname + exports + require;',
+      },
+    ],
+    [
+      'a package that probes for a file',
+      `import value from 'lib';`,
+      packageOf(`try { module.exports = require('fs').readFileSync(__filename); } catch { module.exports = 7; }`),
     ],
   ])('import %s', (_, head, files) => {
     expect(printedBy(protocolWith('console.log(value);', head, files))).toEqual([7, 7]);

@@ -53,6 +53,16 @@ it.each(
       for (let job = 0; job < 5; job++) print(await job);
       try { for await (const values of all) print(values); } catch ({ name }) { print(name); }
       print([await first, emitter.listenerCount('data'), emitter.listenerCount('error')]);`,
+    'an event closes an iterator of events': `
+      const emitter = new EventEmitter();
+      const all = on(emitter, 'data', { close: ['end'] });
+      for (const name of ['data', 'end', 'data']) emitter.emit(name, name);
+      for await (const values of all) print(values);`,
+    'an async arrow may use super, and rejects for a wrong argument': `
+      class Base { name() { return 'base'; } }
+      class Derived extends Base { field = async () => super.name(); name() { return (async ({ length }) => super.name() + length)('ab'); } }
+      const parse = async ({ text }, other = text.length) => other;
+      print([await new Derived().name(), await new Derived().field(), await errorOf(parse()), await errorOf(parse({})), parse.length]);`,
     'streams flow': `
       const double = new Transform({ objectMode: true, transform: (item, _, done) => setTimeout(done, 1, null, 2 * item) });
       const sink = new Writable({ objectMode: true, write: (item, _, done) => done(void print(item)) });

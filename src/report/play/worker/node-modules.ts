@@ -6,11 +6,15 @@ import { moduleFunctions } from '../../../simulator/runtime/globals.ts';
 /** The bundler evaluates a required module at its first use. That is inside protocol code, which has a `process`. */
 declare function require(name: string): object;
 
+const silentChannel = { hasSubscribers: false, publish() {} };
+
 const ports: Record<PortedModule, () => object> = {
   assert: () => require('assert/build/assert.js'),
   'assert/strict': () => Reflect.get(ports.assert(), 'strict'),
   buffer: () => require('buffer/index.js'),
   crypto: () => ({ webcrypto: crypto, subtle: crypto.subtle }),
+  // A protocol cannot subscribe, so no channel has subscribers.
+  diagnostics_channel: () => ({ channel: () => silentChannel, tracingChannel: () => silentChannel }),
   events: () => Object.assign(require('events/events.js'), { setMaxListeners() {} }),
   os: () => ({ EOL: '\n' }),
   path: () => require('path-browserify'),

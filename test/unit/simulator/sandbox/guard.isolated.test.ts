@@ -59,7 +59,7 @@ describe('a watching guard', () => {
 
   it('names an alternative', () => {
     expect(() => runGuarded(() => fs.existsSync('.'))).toThrow(
-      'protocol code calls fs.existsSync(); packets and files must go through the host',
+      'protocol code calls fs.existsSync(); a protocol has no real sockets or files, so use host.send',
     );
   });
 

@@ -14,7 +14,7 @@ function violationsOf(act: (host: Host<AnyPacket>) => void) {
 
 const here = expect.stringMatching(/promises\.test\.ts:\d+:\d+$/);
 const description =
-  "begins a real promise; tutti must compile an `async` function, so pass the protocol by its path, as in { protocol: './room.ts' }";
+  'begins a real promise; tutti can schedule only the code that it has compiled, so import that code, or start this code as a program, with `run:`';
 const violation = {
   check: 'asynchronous',
   description: `n1 ${description}`,
