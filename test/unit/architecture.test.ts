@@ -29,7 +29,12 @@ const exemptions: readonly Exemption[] = [
   exempt('src/simulator/runtime/promise.ts', 'Promise', 'recognizes a real promise, to refuse it'),
   exempt('src/simulator/runtime/clocks.ts', 'Date', 'converts simulated times, and reads no clock'),
   exempt('src/simulator/runtime/globals.ts', 'globalThis', 'installs the simulated globals'),
-  exempt('src/simulator/runtime/globals.ts', 'Object.entries', 'installs them in any order'),
+  ...['Object.entries', 'Object.keys'].map((what) =>
+    exempt('src/simulator/runtime/globals.ts', what, 'installs them in any order'),
+  ),
+  ...['imports node:crypto', 'crypto'].map((what) =>
+    exempt('src/simulator/sandbox/bans.ts', what, 'names only the type'),
+  ),
   ...['globals', 'jobs'].map((name) =>
     exempt(`src/simulator/runtime/${name}.ts`, 'queueMicrotask', 'is the name of the simulated function'),
   ),
@@ -43,7 +48,7 @@ const exemptions: readonly Exemption[] = [
     exempt('src/simulator/runtime/machine.ts', `prints or exits: console.${name}`, 'is the output of protocol code'),
   ),
   exempt('src/simulator/runtime/modules.ts', 'globalThis', 'hides the globals that an earlier run has added'),
-  exempt('src/simulator/runtime/modules.ts', 'Object.keys', 'finds those globals, in any order'),
+  exempt('src/simulator/runtime/modules.ts', 'Reflect.ownKeys', 'finds those globals, in any order'),
   exempt('src/simulator/runtime/modules.ts', 'Object.entries', 'lists the helpers of the compiler, in any order'),
   exempt('src/simulator/sandbox/time-limit.ts', 'performance', 'ends a batch of events; no run depends on where'),
   exempt('src/simulator/sandbox/builtins.ts', 'globalThis', 'undoes changes of what all code shares'),

@@ -13,6 +13,8 @@ import { heap } from './heap.ts';
 import type { Abort, Platform } from './platform.ts';
 
 const load = createRequire(import.meta.url);
+/** Taken early, because `process.cwd()` is `/` while protocol code runs. */
+const cwd = process.cwd.bind(process);
 
 export const platform: Platform = {
   cpuClock,
@@ -21,7 +23,7 @@ export const platform: Platform = {
     packageRoot: shippedPath('/'),
     isAbsolute,
     ofFrame: pathOfFrame,
-    relative: (path) => relative(process.cwd(), path),
+    relative: (path) => relative(cwd(), path),
   },
   heap,
   runAbortable,

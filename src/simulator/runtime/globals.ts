@@ -65,12 +65,8 @@ const localeMethods: readonly (readonly [owner: string, name: string, position: 
 ];
 
 /** A test may replace these with fake timers, before or after the installation. Protocol code never sees those. */
-const fakeableGlobals = Object.fromEntries(
-  [...Object.keys(timerFunctions), 'queueMicrotask', 'Date', 'performance'].map((name) => [
-    name,
-    Reflect.get(globalThis, name),
-  ]),
-);
+const fakeableNames = [...Object.keys(timerFunctions), 'queueMicrotask', 'Date', 'performance'];
+const fakeableGlobals = Object.fromEntries(fakeableNames.map((name) => [name, Reflect.get(globalThis, name)]));
 
 let isInstalled = false;
 
@@ -78,7 +74,7 @@ let isInstalled = false;
 export function installGlobals(): void {
   if (isInstalled) return;
   isInstalled = true;
-  const present = Object.keys(fakeableGlobals).map((name) => [name, Reflect.get(globalThis, name)] as const);
+  const present = fakeableNames.map((name) => [name, Reflect.get(globalThis, name)] as const);
   Object.assign(globalThis, fakeableGlobals);
   for (const [path, members] of Object.entries(functions)) {
     const owner = ownerOf(path);

@@ -2,7 +2,7 @@
 import { execFileSync } from 'node:child_process';
 import { cpSync, existsSync, mkdirSync, readdirSync, readFileSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
-import { describe, expect, it } from 'vitest';
+import { describe, expect, it, onTestFinished, vi } from 'vitest';
 import { loadFailure, replay, shrink } from '../../../src/api/index.ts';
 import { tutti } from '../../support/command.ts';
 import { parseReport, scenarioOf } from '../../support/json-report.ts';
@@ -94,17 +94,14 @@ it('searches at the same time lose no run', async () => {
 });
 
 describe('the code that a failure file names', () => {
-  // The guard of protocols bans `node:fs`, but is no sandbox.
-  const marksItself = `process.binding('spawn_sync').spawn({
-    file: process.execPath,
-    args: ['node', '-e', 'fs.writeFileSync("RAN", "")'],
-    stdio: [0, 1, 2].map(() => ({ type: 'ignore' })),
-  });`;
+  const marksItself = 'console.count();';
   const code = `${marksItself}\n${protocol}`;
 
-  /** Each of the `folders` gets a scenario and a protocol that leave the file `RAN` if they are loaded. */
+  /** Each of the `folders` gets a scenario and a protocol. `loaded` is called whenever such a protocol is loaded. */
   async function withCodeIn(...folders: readonly string[]) {
     const made = project();
+    const loaded = vi.spyOn(console, 'count').mockImplementation(() => {});
+    onTestFinished(() => loaded.mockRestore());
     await made.command('explore', '--seeds', '1', '--shard', '1/1', '--out', 'shards', ...quickly);
     const failure = JSON.parse(made.read('shards/x-not-delivered-network.json'));
     for (const folder of folders) {
@@ -114,7 +111,7 @@ describe('the code that a failure file names', () => {
     const expectRefusal = async (words: readonly string[], reason = /git\s+does\s+not\s+track/, cwd = '.') => {
       const { code, out, err } = await tuttiIn(made.path(cwd), words);
       expect([code, out + err], words.join(' ')).toEqual([2, expect.stringMatching(reason)]);
-      expect(existsSync(made.path(`${cwd}/RAN`))).toBe(false);
+      expect(loaded).not.toHaveBeenCalled();
     };
     const track = (paths: readonly string[], cwd = '.') => {
       for (const words of [
@@ -124,7 +121,7 @@ describe('the code that a failure file names', () => {
         execFileSync('git', words, { cwd: made.path(cwd) });
     };
     rmSync(made.path('.git'), { recursive: true });
-    return { ...made, failure, expectRefusal, track };
+    return { ...made, failure, expectRefusal, track, loaded };
   }
 
   it.each([
@@ -155,12 +152,12 @@ describe('the code that a failure file names', () => {
   });
 
   it('is loaded once git tracks it, but not without git', async () => {
-    const { write, path, folder, failure, command, track } = await withCodeIn('lib/failures');
+    const { write, folder, failure, command, track, loaded } = await withCodeIn('lib/failures');
     write('lib/failures/x.json', { ...failure, scenario: 'tutti.yaml' });
     track(['lib/failures/tutti.yaml', 'lib/failures/once.mjs']);
     expect((await tuttiIn(folder, ['replay', 'lib/failures/x.json'], { PATH: '' })).code).toBe(2);
     expect(await command('replay', 'lib/failures/x.json')).toMatchObject({ code: 1, err: '' });
-    expect(existsSync(path('RAN'))).toBe(true);
+    expect(loaded).toHaveBeenCalled();
   });
 
   const importing = (name: string) => `import '${name}';\n${protocol}`;
@@ -257,7 +254,7 @@ describe('the code that a failure file names', () => {
   });
 
   it('needs no git outside the folder of the file', async () => {
-    const { command, path } = await withCodeIn('lib/failures');
+    const { command, loaded } = await withCodeIn('lib/failures');
     for (const words of [
       ['tutti.yaml', '--protocol', './lib/failures/once.mjs'],
       ['tutti.yaml', '--out', '.'],
@@ -268,7 +265,7 @@ describe('the code that a failure file names', () => {
       expect(await command(...printed.split(' ')), printed).toMatchObject({ code: 1, err: '' });
     }
     // The refusals above would notice a loaded module.
-    expect(existsSync(path('RAN'))).toBe(true);
+    expect(loaded).toHaveBeenCalled();
   });
 
   it('needs no git in a regression of a scenario that the command runs anyway', async () => {
