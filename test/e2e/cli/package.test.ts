@@ -54,7 +54,8 @@ it.skipIf(chromiumPath === undefined)("`play` runs a user's protocol, and `repla
   await click('Send');
   const file = await save();
   shell(`mkdir -p failures && mv ${file} failures`);
-  const { digest } = JSON.parse(shell(`${tutti} replay failures/${file} --json`));
+  // The added message meets the race that `init` has written, so the replay exits with 1.
+  const { digest } = JSON.parse(shell(`${tutti} replay failures/${file} --json; test $? = 1`));
   expect(await digests()).toEqual([digest]);
 });
 

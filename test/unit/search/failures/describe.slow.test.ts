@@ -1,5 +1,5 @@
 import { join } from 'node:path';
-import { expect, it } from 'vitest';
+import { expect, it, onTestFinished, vi } from 'vitest';
 import { failureReportOf, findingToShow, runCase } from '../../../../src/run/index.ts';
 import { describeFailures } from '../../../../src/search/failures/describe.ts';
 import { failureOfRun, lastEventOf } from '../../../../src/search/failures/failure.ts';
@@ -16,7 +16,6 @@ interface Variant {
 /** The protocol delivers each message twice, so its finding comes early in a long run. */
 function describedWith({ tag = '0', state = '0' }: Variant) {
   const source = `import { defineProtocol } from 'tutti/contract';
-    import outside from './outside.cjs';
     let inModule = 0;
     export default defineProtocol({
       name: 'twice',
@@ -35,8 +34,10 @@ function describedWith({ tag = '0', state = '0' }: Variant) {
         };
       },
     });`;
-  // Node keeps a CommonJS module, so its variables outlive a run.
-  const folder = temporaryFolder({ 'twice.ts': source, 'outside.cjs': 'module.exports = { received: 0 };' });
+  // A global of the test outlives a run.
+  vi.stubGlobal('outside', { received: 0 });
+  onTestFinished(() => void vi.unstubAllGlobals());
+  const folder = temporaryFolder({ 'twice.ts': source });
   const text = '{ protocol: twice, workload: { broadcasts: 1000, every: 1ms }, guarantees: { order: none } }';
   const prepared = prepare({ file: 'twice.yaml', text }, chooseProtocol(join(folder, 'twice.ts')));
   if ('errors' in prepared) throw new Error(prepared.errors[0]?.message);
