@@ -54,8 +54,9 @@ it.skipIf(chromiumPath === undefined)("`play` runs a user's protocol, and `repla
   await click('Send');
   const file = await save();
   shell(`mkdir -p failures && mv ${file} failures`);
-  // The added message meets the race that `init` has written, so the replay exits with 1.
-  const { digest } = JSON.parse(shell(`${tutti} replay failures/${file} --json; test $? = 1`));
+  // The added message meets the race that `init` has written, so the replay records a failure.
+  expect(shell(`${tutti} replay failures/${file}; test $? = 1`)).toContain('played failed: reproduced');
+  const { digest } = JSON.parse(shell('cat failures/played-out-of-order-*.json'));
   expect(await digests()).toEqual([digest]);
 });
 
