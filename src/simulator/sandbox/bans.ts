@@ -223,6 +223,7 @@ const ioBans: readonly Ban[] = [
     'fs/promises',
     'fs.realpath',
     'fs.realpathSync',
+    'sqlite',
     'net',
     'dgram',
     'http',

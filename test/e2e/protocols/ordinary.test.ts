@@ -209,6 +209,14 @@ it('calls the module hooks of a test runner with real promises', () => {
   expect([...seen]).toEqual([Promise]);
 });
 
+it('refuses a database of node:sqlite, and leaves no file', () => {
+  const folder = temporaryFolder({});
+  const start = `new DatabaseSync(${JSON.stringify(join(folder, 'real.db'))});`;
+  const finding = firstFindingOf(protocolWith(start, `import { DatabaseSync } from 'node:sqlite';`));
+  expect(finding?.description).toContain('calls new sqlite.Database');
+  expect(readdirSync(folder)).toEqual([]);
+});
+
 it('runs no code of a protocol after its run', async () => {
   const log = vi.spyOn(console, 'log').mockImplementation(() => {});
   onTestFinished(() => log.mockRestore());
