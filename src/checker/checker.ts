@@ -27,13 +27,14 @@ import type { Invariant, InvariantReporter } from './invariants/invariant.ts';
 import { oneLeader } from './invariants/one-leader.ts';
 import { StoredFirst, storedFirstChecks } from './invariants/stored-first.ts';
 import { Leaders } from './leaders.ts';
+import { explainsExit } from './messages/exempt/effects.ts';
 import type { MessageChecker } from './messages/message-checker.ts';
 import { never } from './messages/records.ts';
 import type { CheckerFacts } from './run-facts.ts';
 import { RunFaults } from './run-faults.ts';
 import { RunHistory, type RunHistoryOptions } from './run-history.ts';
 
-export interface CheckerOptions extends Omit<RunHistoryOptions, 'cluster' | 'isOutsideModel' | 'lastTrafficUs'> {
+export interface CheckerOptions extends Omit<RunHistoryOptions, 'cluster' | 'isOutsideModel'> {
   /** The custom property checks that the protocol defines. */
   readonly properties: readonly PropertyFactory[];
   /** Whether this violation of an invariant, a custom property or the API contract ends the run. */
@@ -97,18 +98,17 @@ export class Checker implements Events {
     const hasCluster = properties.length > 0 || facts.nodes.some((node) => node?.role === 'replica');
     this.leaders = new Leaders(facts.nowUs);
     const cluster = hasCluster ? new ObservedCluster(facts, this.leaders) : undefined;
-    const isOutsideModel = (node: NodeId, room: RoomId) => this.isOutsideModel({ nodes: [node], room });
+    const isOutsideModel: Checker['isOutsideModel'] = (finding) => this.isOutsideModel(finding);
     this.#facts = facts;
     this.#endsRun = options.endsRun;
     this.#isCrash = options.isCrash;
     this.#adviceOnFailedSend = options.adviceOnFailedSend;
     this.#programs = options.programs ?? [];
     this.cluster = cluster;
-    const lastTrafficUs = (node: NodeId) => this.faults.lastTrafficUsOf(node);
     const needsCopy = mustStoreFirst(facts) && !cluster?.durability.hasReadableDisks;
     const storedFirst = needsCopy ? new StoredFirst(facts, this.#reporterOf({ checks: storedFirstChecks })) : undefined;
     this.storedFirst = storedFirst;
-    this.history = new RunHistory({ ...options, cluster, storedFirst, isOutsideModel, lastTrafficUs });
+    this.history = new RunHistory({ ...options, cluster, storedFirst, isOutsideModel });
     this.faults = new RunFaults(facts, (fact) => this.history.add(fact));
     this.messages = this.history.checker;
     this.addObserver(this.leaders);
@@ -162,6 +162,7 @@ export class Checker implements Events {
    * messages. The violations of different messages are not merged here, so that the caller can group them by test.
    */
   findings(isFinished: boolean): RunFindings {
+    this.history.recordModel();
     const {
       violations: ofMessages,
       sightings,
@@ -203,9 +204,17 @@ export class Checker implements Events {
   isBystander(node: NodeId): boolean {
     if (this.messages.deliveryCount === 0) return false;
     const clients = this.#facts.nodes.flatMap((each) => (each?.role === 'client' ? each.id : []));
-    const needs = (client: NodeId) =>
-      client === node || this.messages.faults.dependsOn({ node: client, isClient: true }, node);
-    return !clients.some(needs);
+    return !clients.some((client) => client === node || this.#dependsOn(client, node));
+  }
+
+  /** Whether a recent fault explains the program's exit, so that the exit is no violation. */
+  allowsExit(program: { readonly node: NodeId; readonly isClient: boolean }, atUs: number): boolean {
+    return explainsExit(this.messages.disturbances, { ...program, needs: this.faults.needsOf(program.node) }, atUs);
+  }
+
+  #dependsOn(node: NodeId, server: NodeId): boolean {
+    const hasReached = this.messages.disturbances.contacts.hasReached(node, server);
+    return hasReached && (this.faults.needsOf(node)?.includes(server) ?? true);
   }
 
   /**
@@ -221,8 +230,7 @@ export class Checker implements Events {
     if (failure === exit || failure.event > exit.event) return false;
     const isForGood = this.violations.some(({ event }) => event === failure.event);
     if (failed === node) return isForGood;
-    const isClient = (id: NodeId) => this.#facts.nodes[id]?.role === 'client';
-    const isNeeded = !isClient(failed) && this.messages.faults.dependsOn({ node, isClient: isClient(node) }, failed);
+    const isNeeded = this.#facts.nodes[failed]?.role !== 'client' && this.#dependsOn(node, failed);
     return isNeeded && (isForGood || isRecent);
   }
 

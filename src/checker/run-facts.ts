@@ -17,8 +17,8 @@ export interface CheckerFacts
   event(): number;
   /** Whether a node of a protocol has a capacity. */
   readonly hasCapacities?: boolean;
-  /** The last time at which a protocol's node had been at its capacity for longer than a deadline; -1 if none ever was. */
-  readonly lastOverloadUs?: (() => number) | undefined;
-  /** Whether any node has been at its capacity for a second without a break, at some time from `fromUs` on. */
-  readonly wasAtCapacitySince?: ((fromUs: number) => boolean) | undefined;
+  /** Whether the clocks have a skew or a drift. That is a fault of the whole run. */
+  readonly hasWrongClocks?: boolean;
+  /** The servers that a server depends on by now, including itself. Default: all that it has reached. */
+  readonly dependenciesOf?: ((server: NodeId) => ReadonlySet<NodeId>) | undefined;
 }

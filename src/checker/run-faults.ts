@@ -2,7 +2,7 @@
 
 import type { LinkOutage, MessageId, NodeId, Operation, Property } from '../contract/index.ts';
 import type { FaultPlace, HistoryFact } from './messages/events.ts';
-import { handlerReactionUs } from './messages/fault-log.ts';
+import { handlerReactionUs } from './messages/exempt/effects.ts';
 import type { CheckerFacts } from './run-facts.ts';
 
 /**
@@ -22,6 +22,8 @@ const instantFaultUs = 100_000;
 export class RunFaults implements Property {
   /** For each server, the time of the latest packet that it sent or that was sent to it. */
   readonly #lastTrafficUs: Float64Array;
+  /** For each server, whether it has had no packet since a fault. */
+  readonly #isIdle: Uint8Array;
   readonly #lastServer: NodeId;
   readonly #facts: CheckerFacts;
   readonly #add: (fact: HistoryFact) => void;
@@ -45,15 +47,19 @@ export class RunFaults implements Property {
     this.#add = add;
     this.#lastServer = facts.nodes.findLastIndex((node) => node?.role !== 'client');
     this.#lastTrafficUs = new Float64Array(this.#lastServer + 1);
+    this.#isIdle = new Uint8Array(this.#lastServer + 1);
     this.#latestPeers = new Int32Array(facts.nodes.length);
+    if (!facts.hasWrongClocks) return;
+    add({ type: 'fault', name: 'wrong-clocks', scope: 'server' });
+    add({ type: 'recovered', scope: 'server' });
   }
 
   /** Records that two nodes have communicated, even if the network then loses the packet. */
   packetSent(from: NodeId, to: NodeId): void {
     const high = Math.max(from, to);
     const low = Math.min(from, to);
-    if (low <= this.#lastServer) this.#lastTrafficUs[low] = this.#facts.nowUs();
-    if (high <= this.#lastServer) this.#lastTrafficUs[high] = this.#facts.nowUs();
+    if (low <= this.#lastServer) this.#onTraffic(low);
+    if (high <= this.#lastServer) this.#onTraffic(high);
     if (this.#latestPeers[high] === low || from === to) return;
     this.#latestPeers[high] = low;
     const pair = low * this.#latestPeers.length + high;
@@ -62,11 +68,17 @@ export class RunFaults implements Property {
     for (const end of this.#endsOf(from, to)) this.#add({ type: 'contact', ...end });
   }
 
-  /**
-   * Returns the time of the latest packet from or to the server. Undefined until any two nodes have exchanged a packet.
-   */
-  lastTrafficUsOf(server: NodeId): number | undefined {
-    return this.#contacts.size === 0 ? undefined : this.#lastTrafficUs[server];
+  #onTraffic(server: NodeId): void {
+    this.#lastTrafficUs[server] = this.#facts.nowUs();
+    if (this.#isIdle[server] === 0) return;
+    this.#isIdle[server] = 0;
+    this.#add({ type: 'first-packet', node: server });
+  }
+
+  /** The servers that a server depends on. Undefined for a client, which depends on all that it has reached. */
+  needsOf(node: NodeId): readonly NodeId[] | undefined {
+    const needs = this.#isClient(node) ? undefined : this.#facts.dependenciesOf?.(node);
+    return needs && [...needs];
   }
 
   packetFailed(from: NodeId, to: NodeId, name: PacketFault): void {
@@ -93,7 +105,7 @@ export class RunFaults implements Property {
   handlerFailed(node: NodeId, message: MessageId): void {
     this.#handlerErrorsUs.set(node, this.#facts.nowUs());
     const place = { name: 'handler-error', scope: 'client', node, onlyDelays: true } as const;
-    this.#add({ type: 'fault', message, ...place });
+    this.#start({ message, ...place });
     this.#add({ type: 'recovered', ...place });
   }
 
@@ -103,18 +115,18 @@ export class RunFaults implements Property {
     this.#handlerErrorsUs.delete(node);
     if (errorUs === undefined || this.#facts.nowUs() - errorUs >= handlerReactionUs) return;
     const place = { name: 'reconnect', scope: 'client', node } as const;
-    this.#add({ type: 'fault', ...place });
+    this.#start({ ...place });
     this.#add({ type: 'recovered', ...place });
   }
 
   clockStepped(node: NodeId, stepUs: number): void {
     const place = this.#placeOf(node);
-    this.#add({ type: 'fault', name: 'clock-step', stepUs, ...place });
+    this.#start({ name: 'clock-step', stepUs, ...place });
     this.#add({ type: 'recovered', ...place });
   }
 
   detectionStarted(): void {
-    this.#add({ type: 'fault', name: 'undetected-crash', scope: 'network', onlyDelays: true });
+    this.#start({ name: 'undetected-crash', scope: 'network', onlyDelays: true });
   }
 
   detectionEnded(): void {
@@ -122,7 +134,7 @@ export class RunFaults implements Property {
   }
 
   commandStarted(node: NodeId): void {
-    this.#add({ type: 'fault', name: 'command', ...this.#placeOf(node) });
+    this.#start({ name: 'command', ...this.#placeOf(node) });
   }
 
   commandEnded(node: NodeId): void {
@@ -145,11 +157,20 @@ export class RunFaults implements Property {
     this.#end(this.#paused, node);
     this.#end(this.#disconnected, node);
     for (const user of this.#facts.otherUsers?.get(node) ?? []) this.#end(this.#disconnected, user);
-    this.#add({ type: 'fault', ...this.#placeOfCrash(node), name: isExit ? 'exit' : 'crash' });
+    this.#start({
+      ...this.#placeOfCrash(node),
+      name: isExit ? 'exit' : 'crash',
+      needs: isExit ? this.needsOf(node) : undefined,
+    });
   }
 
   retired(node: NodeId): void {
     if (this.#facts.nodes[node]?.role === 'server') this.#lostServers.add(node);
+    if (!this.#isClient(node)) this.#add({ type: 'server-retired', node });
+  }
+
+  lostPower(node: NodeId): void {
+    this.#add({ type: 'lost-power', node });
   }
 
   /**
@@ -169,7 +190,7 @@ export class RunFaults implements Property {
   }
 
   degraded(node: NodeId, name?: string): void {
-    this.#add({ type: 'fault', ...this.#placeOf(node), name });
+    this.#start({ ...this.#placeOf(node), name });
   }
 
   recovered(node: NodeId, name?: string): void {
@@ -179,7 +200,7 @@ export class RunFaults implements Property {
   outageStarted(outage: LinkOutage): void {
     const places = this.#placesOf(outage);
     this.#outages.set(outage, places);
-    for (const place of places) this.#add({ type: 'fault', name: 'link-outage', ...place });
+    for (const place of places) this.#start({ name: 'link-outage', ...place });
   }
 
   outageEnded(outage: LinkOutage): void {
@@ -217,19 +238,27 @@ export class RunFaults implements Property {
     return clients.length > 0 ? clients : [sender];
   }
 
-  #addInstant(name: string, place: FaultPlace): void {
+  #start(fault: Omit<Extract<HistoryFact, { type: 'fault' }>, 'type'>): void {
+    const { scope, node = 0 } = fault;
+    const lastUs = scope === 'client' || node === 0 ? undefined : this.#lastTrafficUs[node];
+    const isIdle = lastUs !== undefined && lastUs < this.#facts.nowUs() && this.#contacts.size > 0;
+    if (isIdle) this.#isIdle[node] = 1;
+    this.#add({ type: 'fault', ...fault, idleSinceUs: isIdle ? lastUs : undefined });
+  }
+
+  #addInstant(name: string, place: FaultPlace & { readonly onlyDelays?: boolean | undefined }): void {
     const key = `${name} ${place.node} ${place.peers}`;
     const nowUs = this.#facts.nowUs();
     if (nowUs < (this.#instantFaultsUs.get(key) ?? 0)) return;
     this.#instantFaultsUs.set(key, nowUs + instantFaultUs);
-    this.#add({ type: 'fault', name, ...place });
+    this.#start({ name, ...place });
     this.#add({ type: 'recovered', ...place });
   }
 
   #begin(active: Map<NodeId, NamedFault>, node: NodeId, fault: NamedFault): void {
     if (active.has(node)) return;
     active.set(node, fault);
-    this.#add({ type: 'fault', ...fault });
+    this.#start({ ...fault });
   }
 
   #end(active: Map<NodeId, NamedFault>, node: NodeId): void {

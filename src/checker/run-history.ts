@@ -21,31 +21,24 @@ import type { RoomLog } from './cluster/room-log.ts';
 import { EventTimes } from './event-times.ts';
 import type { StoredFirst } from './invariants/stored-first.ts';
 import type { HistoryEvent, HistoryFact, MessageCopy } from './messages/events.ts';
-import type { Fault } from './messages/fault-log.ts';
+import type { Disturbance } from './messages/exempt/disturbances.ts';
+import type { Read, ReadGaps } from './messages/expected/reads.ts';
 import type { Pending } from './messages/findings.ts';
 import { MessageChecker } from './messages/message-checker.ts';
-import type { Read, ReadGaps } from './messages/reads.ts';
-import { type MessageCheckerOptions, type MessageRecord, never } from './messages/records.ts';
+import { type Claims, type MessageCheckerOptions, type MessageRecord, never } from './messages/records.ts';
 import type { CheckerFacts } from './run-facts.ts';
 import { SentBytes } from './sent-bytes.ts';
 
 export interface RunHistoryOptions
-  extends Pick<
-    MessageCheckerOptions,
-    | 'recoveryLimitUs'
-    | 'isOutsideModel'
-    | 'lastTrafficUs'
-    | 'dependenciesOf'
-    | 'userOf'
-    | 'onLatency'
-    | 'isCompressed'
-    | 'hasWrongClocks'
-  > {
+  extends Pick<MessageCheckerOptions, 'recoveryLimitUs' | 'onLatency' | 'isCompressed'> {
   readonly facts: CheckerFacts;
   readonly cluster: ObservedCluster | undefined;
   readonly storedFirst?: Pick<StoredFirst, 'holders'> | undefined;
-  /** Whether the scenario states a latency limit. If not, latency is checked only if clients report connections. */
-  readonly hasLatencyLimit: boolean;
+  /** A default delivery deadline is checked only if clients report their connections. */
+  readonly deadlineOrigin: 'default' | 'drawn' | 'stated';
+  readonly isOutsideModel: (finding: Pick<ViolationDetails, 'nodes' | 'room'>) => boolean;
+  /** Maps each device of a user to the first one. By default, each client is a user of its own. */
+  readonly userOf?: (node: NodeId) => NodeId | undefined;
   /** Called with each event that goes to the message checker, which does not store its events. */
   readonly onEvent?: ((event: HistoryEvent) => void) | undefined;
 }
@@ -60,6 +53,7 @@ interface MembershipRequest {
 
 export class RunHistory implements Property {
   readonly checker: MessageChecker;
+  readonly claims: Claims;
   readonly eventTimes = new EventTimes();
   /**
    * The latest complete final read of each reader and room, with its pages joined. These reads are not checked until
@@ -67,11 +61,16 @@ export class RunHistory implements Property {
    */
   readonly finalReads = new Map<string, Read>();
   /** Whether clients report their connections. Each message then has a deadline while its client is connected. */
-  readonly reportsConnections: boolean;
+  readonly #reportsConnections: boolean;
   readonly #facts: CheckerFacts;
   readonly #cluster: ObservedCluster | undefined;
   readonly #storedFirst: RunHistoryOptions['storedFirst'];
   readonly #onEvent: RunHistoryOptions['onEvent'];
+  readonly #isOutsideModel: RunHistoryOptions['isOutsideModel'];
+  /** Undefined once the history has the users. Only lists need them. */
+  #userOf: RunHistoryOptions['userOf'];
+  readonly #clients: readonly NodeId[];
+  #wasOutsideModel = false;
   /**
    * Whether replicas report messages, joins and leaves in one log, so that the exact members of each message are known.
    */
@@ -85,10 +84,6 @@ export class RunHistory implements Property {
   /** A client counts as permanently crashed once it is in both of these sets, in either order. */
   readonly #downClients = new Set<NodeId>();
   readonly #retiredClients = new Set<NodeId>();
-  /** The time from which each of these servers never restarts. */
-  readonly #retiredServers = new Map<NodeId, number>();
-  /** The power losses so far, each with the number of the first history event after it. */
-  readonly #powerLosses: { readonly node: NodeId; readonly seq: number }[] = [];
   readonly #reads = new Map<
     number,
     { node: NodeId; room: RoomId; limit: number; isFinal: boolean; startedSeq: number }
@@ -98,50 +93,55 @@ export class RunHistory implements Property {
   readonly #duePages = new Map<string, number>();
   #isSettled = false;
 
-  constructor({ facts, cluster, storedFirst, hasLatencyLimit, onEvent, ...options }: RunHistoryOptions) {
+  constructor(all: RunHistoryOptions) {
+    const { facts, cluster, storedFirst, deadlineOrigin, isOutsideModel, userOf, onEvent, ...options } = all;
     const { nodes, rooms, deadlines, guarantees, observes } = facts;
     this.#facts = facts;
     this.#cluster = cluster;
     this.#storedFirst = storedFirst;
     this.#onEvent = onEvent;
+    this.#isOutsideModel = isOutsideModel;
+    this.#userOf = userOf;
     this.#hasMembershipLog = observes.has('applied') && observes.has('memberJoined');
     const observesSessions = observes.has('connected') && observes.has('disconnected');
-    this.reportsConnections = cluster !== undefined && observesSessions;
-    const machines = new Map<NodeId, NodeId>();
-    for (const [machine, users] of facts.otherUsers ?? []) for (const user of users) machines.set(user, machine);
-    const hasReplicas = nodes.some((node) => node?.role === 'replica');
-    this.checker = new MessageChecker({
-      ...options,
-      machineOf: (node) => machines.get(node) ?? node,
+    this.#reportsConnections = cluster !== undefined && observesSessions;
+    const withConnections = deadlineOrigin === 'stated' ? 'while-reachable' : 'from-commit';
+    const withoutConnections = deadlineOrigin === 'default' ? 'none' : 'from-send';
+    this.claims = {
       guarantees,
       isCrashStop: facts.model?.failures === 'crash-stop',
-      checksLatency: hasLatencyLimit || this.reportsConnections,
-      reachableSinceUs: this.reportsConnections ? cluster?.reachableSinceUs.bind(cluster) : undefined,
-      countsQueueing: hasLatencyLimit && facts.hasCapacities === true,
-      lastOverloadUs: facts.lastOverloadUs,
-      wasAtCapacitySince: facts.wasAtCapacitySince,
       latencyLimitUs: deadlines.deliveryUs,
-      listsAllFaults: true,
-      storesMessages: (node) => !hasReplicas || nodes[node]?.role === 'replica',
+      deadline: this.#reportsConnections ? withConnections : withoutConnections,
+      recoveryLimitUs: options.recoveryLimitUs,
       clientsResubscribe: true,
+      sendersNeedOutcomes: true,
+    };
+    this.checker = new MessageChecker({
+      ...options,
+      ...this.claims,
       timeOf: (seq) => this.eventTimes.of(seq).atUs,
-      lostPower: (node, { startSeq, endSeq }) => {
-        const losses = this.#powerLosses.filter((loss) => loss.node === node);
-        return losses.some(({ seq }) => startSeq < seq && seq <= endSeq);
-      },
-      retiredUsOf: (node) => this.#retiredServers.get(node),
       nameOfNode: (node) => nodes[node]?.name ?? `node ${node}`,
     });
-    const clients = nodes.filter((node) => node?.role === 'client');
-    for (const client of clients) {
-      if (client?.isPeer) this.#record({ type: 'peer', node: client.id, seq: this.#nextSeq(), atUs: 0 });
-    }
+    this.#clients = nodes.flatMap((node) => (node?.role === 'client' ? node.id : []));
+    this.#describeNodes();
     for (const { name: room, members } of rooms) {
       for (const number of members) {
-        const node = clients[number - 1]?.id;
+        const node = this.#clients[number - 1];
         if (node !== undefined) this.#record({ type: 'joined', node, room, seq: this.#nextSeq(), atUs: 0 });
       }
     }
+  }
+
+  #describeNodes(): void {
+    const { nodes, otherUsers = [] } = this.#facts;
+    const hasReplicas = nodes.some((node) => node?.role === 'replica');
+    for (const { id: node, role, isPeer } of nodes.filter((each) => each !== undefined)) {
+      if (isPeer) this.add({ type: 'peer', node });
+      if (hasReplicas && role !== 'replica' && role !== 'client')
+        this.add({ type: 'node-described', node, isStateless: true });
+    }
+    for (const [machine, users] of otherUsers)
+      for (const node of users) this.add({ type: 'node-described', node, machine });
   }
 
   /** Records an event. The object is modified in place, so the caller must not reuse it. */
@@ -149,7 +149,47 @@ export class RunHistory implements Property {
     this.#record(Object.assign(fact, { seq: this.#nextSeq(), atUs: this.#facts.nowUs() }));
   }
 
+  /** Called while a node's backlog has not been empty for a second. */
+  overloaded(): void {
+    if (!this.checker.disturbances.isOverloadedSince(this.#facts.nowUs() + 1)) this.add({ type: 'node-overloaded' });
+  }
+
+  /** Records for which clients the faults exceed the fault model now. Call it before the checker needs to know. */
+  recordModel(): void {
+    const isOutside = this.#isOutsideModel({ nodes: this.#clients });
+    if (!isOutside && !this.#wasOutsideModel) return;
+    this.#wasOutsideModel = isOutside;
+    for (const { name, clients, senders } of this.checker.rooms.values())
+      for (const node of [...clients, ...senders]) this.#recordModelOf(node, name);
+  }
+
+  #recordModelOf(node: NodeId, room: RoomId): void {
+    const isOutside = this.#isOutsideModel({ nodes: [node], room });
+    if (isOutside === this.checker.disturbances.isOutsideModel(node, room)) return;
+    this.#wasOutsideModel = true;
+    this.add({ type: isOutside ? 'outside-model' : 'inside-model', node, room });
+  }
+
+  /**
+   * Records what the checker needs to judge a long wait for the message. A fault changes the reachability of 100,000
+   * clients at once, so only a client that has waited gets an event.
+   */
+  #beforeWaitEnds(node: NodeId, message: Readonly<MessageRecord> | undefined): void {
+    const { latencyLimitUs, recoveryLimitUs } = this.claims;
+    const waitUs = this.#facts.nowUs() - (message?.sentUs ?? never);
+    if (message === undefined || waitUs <= Math.min(latencyLimitUs, recoveryLimitUs)) return;
+    const room = message.room.name;
+    this.#recordModelOf(node, room);
+    if (!this.#reportsConnections) return;
+    for (const client of [node, message.sender ?? node]) {
+      const sinceUs = defined(this.#cluster, 'the cluster').reachableSinceUs(client, room);
+      if (sinceUs !== this.checker.disturbances.reachableSinceUs(client, room))
+        this.add({ type: 'room-reachable', node: client, room, sinceUs: sinceUs === never ? undefined : sinceUs });
+    }
+  }
+
   pendingMessages(): Pending {
+    this.recordModel();
     const { nextSeq } = this.eventTimes;
     if (this.#pending?.nextSeq !== nextSeq) this.#pending = { nextSeq, messages: this.checker.pending() };
     return this.#pending.messages;
@@ -174,10 +214,6 @@ export class RunHistory implements Property {
   /** The messages that a read would lack if it were added now. */
   gapsOf(read: Read): ReadGaps {
     return this.checker.gapsOf({ ...read, seq: this.eventTimes.nextSeq, atUs: this.#facts.nowUs() });
-  }
-
-  finalCrashBegins(): void {
-    this.checker.faults.finalCrashSeq = this.eventTimes.nextSeq;
   }
 
   mutatedMessages(): readonly MessageId[] {
@@ -254,6 +290,7 @@ export class RunHistory implements Property {
 
   delivered(node: NodeId, room: RoomId, position: number, delivered: Message): void {
     const { message, content } = this.#bytes.identify(delivered);
+    this.#beforeWaitEnds(node, this.checker.messages.get(message));
     const seq = this.#nextSeq();
     // Bypass `add`, because adding fields to an existing object would double the cost of a delivery.
     this.#record({
@@ -271,8 +308,23 @@ export class RunHistory implements Property {
   listed(node: NodeId, room: RoomId, change: ListChange): void {
     const entries = change.entries.map(({ message, isPending }) => ({ ...this.#bytes.identify(message), isPending }));
     const { keptAbove, keptBelow, isFromStart, state } = change;
+    this.#describeUsers();
+    for (const { message } of entries) this.#beforeWaitEnds(node, this.checker.messages.get(message));
     if (change.isReload) this.add({ type: 'restarted', node, isDurable: false });
     this.add({ type: 'listed', node, room, keptAbove, entries, keptBelow, isFromStart, state });
+  }
+
+  #machineOf(node: NodeId): NodeId | undefined {
+    return [...(this.#facts.otherUsers ?? [])].find(([, users]) => users.includes(node))?.[0];
+  }
+
+  #describeUsers(): void {
+    const userOf = this.#userOf;
+    this.#userOf = undefined;
+    for (const node of userOf ? this.#clients : []) {
+      const user = userOf?.(node);
+      if (user !== node) this.add({ type: 'node-described', node, user, machine: this.#machineOf(node) });
+    }
   }
 
   /**
@@ -302,7 +354,8 @@ export class RunHistory implements Property {
   }
 
   disconnected(node: NodeId): void {
-    if (!this.reportsConnections || !this.#cluster?.health.sessions.isConnected(node)) return;
+    if (!this.#reportsConnections || !this.#cluster?.health.sessions.isConnected(node)) return;
+    for (const message of this.checker.queries.nextExpectedAt(node)) this.#beforeWaitEnds(node, message);
     this.add({ type: 'disconnected', node });
   }
 
@@ -398,8 +451,8 @@ export class RunHistory implements Property {
   #stillHasApplied(replica: NodeId, { id, room, firstReplica, appliedSeq }: MessageRecord): boolean {
     const log = this.#logOf(room.name);
     if (log !== undefined) return (log.positionOf(id) ?? never) < log.nextPositionOf(replica);
-    const hasErased = ({ node, startSeq }: Fault) => node === replica && startSeq > appliedSeq;
-    return replica === firstReplica && !this.checker.faults.crashes.some(hasErased);
+    const hasErased = ({ node, startSeq }: Disturbance) => node === replica && startSeq > appliedSeq;
+    return replica === firstReplica && !this.checker.disturbances.crashes.some(hasErased);
   }
 
   booted(node: NodeId): void {
@@ -416,15 +469,8 @@ export class RunHistory implements Property {
     for (const user of this.#facts.otherUsers?.get(node) ?? []) this.crashed(user);
   }
 
-  lostPower(node: NodeId): void {
-    this.#powerLosses.push({ node, seq: this.eventTimes.nextSeq });
-  }
-
   retired(node: NodeId): void {
-    if (!this.#isClient(node)) {
-      this.#retiredServers.set(node, this.#facts.nowUs());
-      return;
-    }
+    if (!this.#isClient(node)) return;
     for (const request of this.#membershipRequests.values()) request.isRevoked ||= request.node === node;
     for (const room of this.checker.rooms.values()) {
       if (room.receiverOf(node) !== undefined) this.add({ type: 'leaving', node, room: room.name });

@@ -13,14 +13,11 @@ export function historyLines(options: RunOptions): Iterable<string> {
     events.length = event.seq;
     events.push(event);
   };
-  const { result, details } = runCase({ ...options, onHistoryEvent });
-  // More disk damage than the fault model allows may block messages forever. Export such a run as unfinished, so that
-  // `tutti check` does not require their delivery.
-  const isBlockedByDamage = result.counts.exempted.some(({ reason }) => reason === 'outside-model');
+  const { details } = runCase({ ...options, onHistoryEvent });
   return exportHistory({
     events,
-    scenario: details.scenario,
-    isFinished: details.isFinished && !isBlockedByDamage,
+    claims: details.claims,
+    isFinished: details.isFinished,
     nameOf: nodeNamerOf(details),
   });
 }

@@ -42,9 +42,8 @@ const claimsOfProperties: Readonly<Record<string, readonly Claim[]>> = {
 };
 
 /** Returns an empty list for a violation that concerns no claim, such as an event handler that throws. */
-export function claimsRefutedBy({ property, check, kind }: Pick<Violation, 'property' | 'check' | 'kind'>) {
-  const owner = kind === 'not-durable' ? 'persisted' : property;
-  return claimsOfChecks[check] ?? claimsOfProperties[owner] ?? [];
+export function claimsRefutedBy({ property, check }: Pick<Violation, 'property' | 'check'>) {
+  return claimsOfChecks[check] ?? claimsOfProperties[property] ?? [];
 }
 
 export function isClaimed(claim: Claim, { delivery, order, uniform, persisted }: Guarantees): boolean {

@@ -25,7 +25,26 @@ const advice = {
     why: 'the delivery to its sender may be a local echo',
     remedy: `${logOutcomes}, and log no \`delivered\` for a local echo`,
   },
-  'faults-unknown': { why: 'only a fault would allow that, but the log may omit faults', remedy: logFaults },
+  'no-recovery': {
+    why: 'only a fault without an end would allow that',
+    remedy: 'log `recovered` when a fault ends, or give it `"permanent":true`',
+  },
+  'no-times': { why: 'an earlier fault may explain it, but the log has no times', remedy: 'give each line a `time`' },
+  'no-receiver': { why: 'the log shows no member of its room', remedy: 'log `joined`' },
+  'never-subscribed': {
+    why: 'the client has joined, but its subscription was never acknowledged',
+    remedy: 'log `subscribed` or `left`',
+  },
+  rejoined: { why: 'the client has joined again without a leave', remedy: 'log `left`' },
+  'same-time': {
+    why: 'it was sent at the same time as the client joined or subscribed',
+    remedy: 'log finer times, or let the client join earlier',
+  },
+  'deaf-sender': {
+    why: 'the log does not show whether that client only sends',
+    remedy: 'log `joined` for each client that receives',
+  },
+  'unknown-fault': { why: 'only a fault would allow that, but the log may omit faults', remedy: logFaults },
   'fault-elsewhere': {
     why: 'only a fault would allow that, but several files do not show when faults happened',
     remedy: `${useOneFile}, ${logFaults}`,

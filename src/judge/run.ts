@@ -94,7 +94,7 @@ export function doubtsOf(run: RunFacts): readonly OpenQuestion[] {
 }
 
 /** If the system has stopped working, the messages that are still in flight are part of that finding. */
-const reasonsOfHalt: readonly ExemptionReason[] = ['stuck', 'unfinished', 'failed-probe'];
+const reasonsOfHalt: readonly ExemptionReason[] = ['stuck', 'unfinished'];
 
 /** Doubt is no pass: returns a question about the first anomaly that the checker has seen, and could not judge. */
 function doubtsOfMessages(

@@ -277,7 +277,7 @@ function latencyAndLoadOf({ latencies, loads, linkOutages, checker, simulator }:
   const endUs = simulator.nowUs;
   const { busiestNode, series: load } = loads.measure(endUs);
   const ofLinks = linkOutages.periods((id) => simulator.node(id).name);
-  const faults = faultBandsOf([...checker.messages.faults.periods(), ...ofLinks], endUs);
+  const faults = faultBandsOf([...checker.messages.faultPeriods, ...ofLinks], endUs);
   return {
     latencyUs: latencies.percentiles(),
     deliveriesByDeadline: latencies.byDeadline,

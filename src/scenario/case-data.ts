@@ -47,6 +47,7 @@ export function printCase(given: Case): Data {
     model: { ...model, lost },
     deadlines: { response: formatDuration(deadlines.responseUs), delivery: formatDuration(deadlines.deliveryUs) },
     'checks-delivery-deadline': deadlines.hasDeliveryDeadline,
+    'drawn-delivery-deadline': deadlines.hasDeliveryDeadline && given.isDrawn && deadlines.isDeliveryDrawn === true,
     heal: { within: formatDuration(heal.withinUs), mode: heal.mode },
     'final-reads': finalReads.crash ? finalReads : undefined,
     topology: printTopology(topology),
@@ -199,6 +200,8 @@ const caseKeys = mapping({
   model: sections.model,
   deadlines: sections.deadlines,
   'checks-delivery-deadline': flag().optional(),
+  /** Default: `drawn`. */
+  'drawn-delivery-deadline': flag().optional(),
   heal: sections.heal,
   'final-reads': sections['final-reads'],
   topology: sizesSchema.prefault({}),
@@ -230,11 +233,17 @@ export const caseSchema: z.ZodType<Case> = caseKeys.transform((input, context) =
     addIssue(context, { problem: 'a case lists the numbers of its senders in `senders`' }, ['workload', 'senders']);
     return z.NEVER;
   }
+  const hasDeliveryDeadline = input['checks-delivery-deadline'];
+  const isDeliveryDrawn = hasDeliveryDeadline && (input['drawn-delivery-deadline'] ?? input.drawn);
   const parsed: Case = {
     seed: input.seed,
     guarantees: completeGuarantees(input.guarantees),
     model: completeModel(input.model),
-    deadlines: { ...input.deadlines, ...(input['checks-delivery-deadline'] && { hasDeliveryDeadline: true }) },
+    deadlines: {
+      ...input.deadlines,
+      ...(hasDeliveryDeadline && { hasDeliveryDeadline }),
+      ...(isDeliveryDrawn && { isDeliveryDrawn }),
+    },
     heal,
     finalReads: input['final-reads'],
     topology,

@@ -61,8 +61,8 @@ export interface Scenario
   readonly startDateUs: number;
   readonly eventOrder: Sections['event-order'];
   readonly finalReads: Sections['final-reads'];
-  /** For programs, `deliveryUs` is checked only if the file sets it. */
-  readonly deadlines: Deadlines & { readonly hasDeliveryDeadline?: true };
+  /** For programs, `deliveryUs` is checked only if the file sets it, or `chaos` has drawn it. */
+  readonly deadlines: Deadlines & { readonly hasDeliveryDeadline?: true; readonly isDeliveryDrawn?: true };
   readonly atLeast: Sections['at-least'];
   /** Ends the faults at this time of the workload, and cancels later actions. Default: after the last action. */
   readonly healAtUs?: number | undefined;

@@ -66,6 +66,8 @@ export interface HistoryOptions {
   readonly stores?: readonly string[];
   /** Faults are beyond what the protocol claims to survive. */
   readonly outsideModel?: boolean;
+  /** The scenario states the delivery deadline of 5 s. */
+  readonly isDeadlineStated?: boolean;
   /** Leads for good. */
   readonly leader?: string;
   /** Every report brings bytes of its own, as over a wire, instead of sharing them. */
@@ -149,7 +151,7 @@ class ScriptRunner {
         nowUs: () => (this.#line + this.#waitedMs) * 1000,
         event: () => this.#line,
       },
-      hasLatencyLimit: false,
+      deadlineOrigin: options.isDeadlineStated ? 'stated' : 'default',
       properties: options.properties ?? [commandsApplied],
     });
     this.checker.isOutsideModel = () => options.outsideModel ?? false;

@@ -102,7 +102,7 @@ export const withoutDeliveries: Partial<RunResult> = {
 };
 
 /** The facts of a run whose ledger cannot decide about an acknowledged message. */
-export function undecidedFor(reason: LedgerEntry['reason'] = 'own-exit'): Partial<RunResult> {
+export function undecidedFor(reason: LedgerEntry['reason'] = 'connection-ended'): Partial<RunResult> {
   const entry = { message: 'c1-1', room: 'general', receiver: 'c2', reason, fault: null };
   return { counts: countsWith({ ledger: { ...countsWith().ledger, undecidedLosses: [entry] } }) };
 }

@@ -88,7 +88,7 @@ const exemptions: readonly Exemption[] = [
   exempt('src/contract/bytes/format.ts', 'Object.keys', 'numbers kinds in the order of their table'),
   exempt('src/contract/bytes/plain-value.ts', 'Object.keys', 'stores the keys of an object in their order'),
   exempt('src/contract/peers.ts', 'Object.entries', 'keeps tiers and mutants in the order of their tables'),
-  exempt('src/checker/messages/exemptions.ts', 'Object.keys', 'lists the rows of a table in their order'),
+  exempt('src/checker/messages/reasons.ts', 'Object.keys', 'lists the rows of a table in their order'),
   exempt('src/contract/observer.ts', 'Object.keys', 'lists the rows of a table in their order'),
   exempt(
     'src/explain/trace/describe.ts',

@@ -199,11 +199,11 @@ class Available implements Property {
   }
 
   #checkOpen(): void {
-    const { cluster, deadlines, nowUs, nameOf, report } = this.#context;
+    const { cluster, messages, deadlines, nowUs, nameOf, report } = this.#context;
     for (const [messageId, { kind, client, room, isProbe, atUs }] of this.#open) {
       const answeredUs = this.#answers.findLast(({ requestedUs }) => requestedUs <= atUs)?.atUs ?? 0;
       // `queuedUs` never decreases from one request to the next, so the loop can stop at the first one that is in time.
-      const hadOverload = (cluster.facts.lastOverloadUs?.() ?? -1) >= atUs;
+      const hadOverload = messages.disturbances.isOverloadedSince(atUs);
       const queuedUs = hadOverload ? atUs : Math.max(atUs, answeredUs);
       if (nowUs() - queuedUs <= deadlines.responseUs) return;
       const waitedUs = nowUs() - Math.max(queuedUs, cluster.log(room).progressedUs, this.#healthySinceUs(client));

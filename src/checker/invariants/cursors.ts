@@ -5,7 +5,7 @@
  */
 import type { Message, MessageId, NodeId, Operation, Property, RoomId } from '../../contract/index.ts';
 import { formatPosition } from '../cluster/room-log.ts';
-import { receiverOf } from '../messages/memberships.ts';
+import { receiverOf } from '../messages/expected/memberships.ts';
 import type { Invariant, InvariantContext } from './invariant.ts';
 
 const checks = {

@@ -8,12 +8,12 @@ import type { Invariant, InvariantContext } from './invariant.ts';
 
 const checks = {
   'applied-before-durable': {
-    property: 'all-or-nothing',
+    property: 'persisted',
     kind: 'not-durable',
     rule: 'a message is applied only after a majority of disks has it',
   },
   'delivered-before-durable': {
-    property: 'all-or-nothing',
+    property: 'persisted',
     kind: 'not-durable',
     rule: 'a message is delivered only after a majority of disks has it',
   },

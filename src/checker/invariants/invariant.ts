@@ -26,7 +26,7 @@ export interface Invariant<Name extends string = string, Context = InvariantCont
 
 export interface InvariantContext<Name extends string> extends CheckerFacts, InvariantReporter<Name> {
   readonly cluster: ObservedCluster;
-  readonly messages: Pick<MessageChecker, 'rooms' | 'messages'>;
+  readonly messages: Pick<MessageChecker, 'rooms' | 'messages' | 'disturbances'>;
 }
 
 export interface InvariantReporter<Name extends string> {

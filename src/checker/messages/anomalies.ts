@@ -4,8 +4,8 @@ import { defined } from '../../base/assert.ts';
 import { itemAt } from '../../base/lists.ts';
 import type { FindingKind, MessageId, NodeId, RoomId, Violation, ViolationDetails } from '../../contract/index.ts';
 import { type MessageCheck, messageChecks } from './checks.ts';
-import type { ExemptionReason } from './exemptions.ts';
 import type { AnomalyCounts, ExemptedCount, Pending } from './findings.ts';
+import type { ExemptionReason } from './reasons.ts';
 import { type MessageName, never } from './records.ts';
 
 /** A violation whose description is computed on demand, because a large room has very many. */

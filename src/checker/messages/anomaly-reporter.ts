@@ -4,11 +4,12 @@ import { escapeInvisible } from '../../base/escape.ts';
 import { countTimes } from '../../base/lists.ts';
 import type { NodeId } from '../../contract/index.ts';
 import type { Anomalies, Anomaly } from './anomalies.ts';
+import { ruleAgainstDuplicates } from './checks.ts';
 import { describeDifference, firstDifference } from './difference.ts';
 import type { MessageCopy, Receipt } from './events.ts';
-import type { Facts } from './exemptions.ts';
+import { exemptionOfRepeat } from './exempt/table.ts';
+import type { Facts } from './facts.ts';
 import { type MessageName, type MessageRecord, nameOfMessage, never } from './records.ts';
-import { exemptionOfDuplicate, ruleAgainstDuplicates } from './repeats.ts';
 
 /** The client that observed an anomaly, and the server instance that it read from if its read was pinned to one. */
 interface AnomalyObserver {
@@ -29,6 +30,8 @@ export class AnomalyReporter {
   readonly #duplicateCounts = new Map<string, number>();
   /** By client and message. Unlike the duplicates, these include the repeats that the guarantees allow. */
   readonly #repeatCounts = new Map<string, number>();
+  /** By client and message, or by message in a work queue: the duplicates that handler errors have explained. */
+  readonly #retryCounts = new Map<string, number>();
   readonly #facts: Facts;
   readonly #anomalies: Anomalies;
 
@@ -45,14 +48,18 @@ export class AnomalyReporter {
 
   /** `firstNode` is the client that received the message the first time. */
   reportDuplicate(message: MessageRecord, receipt: Receipt, firstNode: NodeId): void {
-    const exemption = exemptionOfDuplicate(message, receipt, this.#facts);
+    const { type, node, seq } = receipt;
+    const key = this.#facts.guarantees.to === 'one' ? message.id : `${node} ${message.id}`;
+    const count = type === 'delivered' ? 1 + (this.#retryCounts.get(key) ?? 0) : undefined;
+    const exemption = exemptionOfRepeat({ message, node, seq, count }, this.#facts)?.reason;
     if (exemption !== undefined) {
+      if (exemption === 'handler-error') this.#retryCounts.set(key, count ?? 0);
       message.hasDuplicates ||= receipt.type === 'read';
       this.#anomalies.exempt('duplicated', message, exemption);
       return;
     }
     if (receipt.type !== 'read') this.#countDuplicate(message, receipt);
-    const { check, although } = ruleAgainstDuplicates(this.#facts);
+    const { check, although } = ruleAgainstDuplicates(this.#facts.guarantees);
     const describe = (name: string, who: string) => {
       if (receipt.type === 'read') {
         const times = countTimes(receipt.items.filter((item) => item.message === message.id).length);

@@ -4,7 +4,8 @@
  * checked here.
  */
 import type { NodeId } from '../../contract/index.ts';
-import { type Facts, mayBeRetried } from './exemptions.ts';
+import { mayBeForgotten, mayBeRetried } from './exempt/table.ts';
+import type { Facts } from './facts.ts';
 import { type ChangeRecord, type MessageRecord, nameOfMessage, never } from './records.ts';
 
 export type Version = MessageRecord | ChangeRecord;
@@ -20,11 +21,6 @@ export function isDeletion(version: Version): boolean {
 /** Returns the version number: 0 for the original message, 1 for its first edit or deletion, and so on. */
 export function versionNumberOf(version: Version): number {
   return isChange(version) ? version.place : 0;
-}
-
-/** Returns the message's deletion request, unless there is none or it was rejected. */
-export function deletionOf({ changes }: MessageRecord): ChangeRecord | undefined {
-  return changes.find(({ kind, outcome }) => kind === 'delete' && outcome !== 'rejected');
 }
 
 /**
@@ -51,13 +47,12 @@ export function versionBeginningWith(content: string | undefined, message: Messa
 }
 
 /** Whether the edit or deletion has certainly taken effect before the event `seq`, so that the system must keep it. */
-export function isSettled(change: ChangeRecord, { guarantees, faults }: Facts, seq = never): boolean {
+export function isSettled(change: ChangeRecord, facts: Facts, seq = never): boolean {
   const { target, sentSeq, acknowledgedSeq } = change;
   // If the send of a message timed out, the message may be stored only after its edit has arrived and had no effect.
   const followsAcknowledgement = target.acknowledgedSeq < acknowledgedSeq && !target.wasUnknown;
   const hasMetTarget = !target.hasDuplicates && (followsAcknowledgement || target.committedSeq < sentSeq);
-  const mayBeForgotten = !guarantees.persisted && faults.mayHaveCrashed(target.sentSeq);
-  return acknowledgedSeq < seq && hasMetTarget && !mayBeForgotten;
+  return acknowledgedSeq < seq && hasMetTarget && !mayBeForgotten(target, facts);
 }
 
 /**

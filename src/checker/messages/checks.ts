@@ -1,5 +1,5 @@
 /** The checks of what clients see. Each check belongs to one guarantee, and produces one kind of finding. */
-import type { FindingKind } from '../../contract/index.ts';
+import type { FindingKind, Guarantees } from '../../contract/index.ts';
 
 export interface Check {
   readonly property: string;
@@ -146,3 +146,9 @@ export const messageChecks = {
 } as const satisfies Record<string, Check>;
 
 export type MessageCheck = keyof typeof messageChecks;
+
+/** The check that a duplicate without an exemption fails, and a clause for the end of its description. */
+export function ruleAgainstDuplicates({ delivery }: Guarantees) {
+  if (delivery !== 'at-least-once') return { check: 'delivered-twice', although: '' } as const;
+  return { check: 'repeated', although: ', which no fault on its path and no reported retry explains' } as const;
+}

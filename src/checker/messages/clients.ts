@@ -1,8 +1,9 @@
 /**
- * Tracks which clients are peer-to-peer nodes, and which have crashed. A client is correct unless it crashes and never
- * restarts (Cachin, Guerraoui and Rodrigues, section 2.2). Nothing is checked here.
+ * Tracks what the history says about nodes, such as which clients are peers, and which have crashed. A client is correct
+ * unless it crashes and never restarts (Cachin, Guerraoui and Rodrigues, section 2.2). Nothing is checked here.
  */
 import type { NodeId } from '../../contract/index.ts';
+import type { EventOf } from './events.ts';
 import { type MessageRecord, never, type Receiver, type RoomRecord } from './records.ts';
 
 export class Clients {
@@ -12,11 +13,22 @@ export class Clients {
   readonly acknowledged = new Set<NodeId | undefined>();
   /** For each client, the event number of its latest crash. */
   readonly crashSeqs = new Map<NodeId, number>();
+  /** The time from which each of these servers never restarts. */
+  readonly retiredServersUs = new Map<NodeId, number | undefined>();
+  readonly descriptions = new Map<NodeId, EventOf<'node-described'>>();
   /** Receivers and stopped clients are only added, so the sum of their counts is a version. */
   readonly #correctReceivers = new Map<
     RoomRecord,
     { readonly version: number; readonly receivers: readonly Receiver[] }
   >();
+
+  machineOf(node: NodeId): NodeId {
+    return this.descriptions.get(node)?.machine ?? node;
+  }
+
+  userOf(node: NodeId): NodeId {
+    return this.descriptions.get(node)?.user ?? node;
+  }
 
   isPeer(node: NodeId | undefined): boolean {
     return node !== undefined && this.peers.has(node);

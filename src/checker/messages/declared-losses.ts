@@ -10,7 +10,7 @@
  */
 import type { Anomalies, Anomaly } from './anomalies.ts';
 import { messageChecks } from './checks.ts';
-import type { FaultLog } from './fault-log.ts';
+import type { Disturbances } from './exempt/disturbances.ts';
 import { type MessageRecord, never } from './records.ts';
 
 interface DeclaredLoss {
@@ -22,12 +22,12 @@ interface DeclaredLoss {
 }
 
 export class DeclaredLosses {
-  readonly #faults: FaultLog;
+  readonly #disturbances: Disturbances;
   /** The declared losses that are still reported even if the message arrives later. */
   readonly #standing = new Map<MessageRecord, DeclaredLoss>();
 
-  constructor(faults: FaultLog) {
-    this.#faults = faults;
+  constructor(disturbances: Disturbances) {
+    this.#disturbances = disturbances;
   }
 
   /** Declares a message lost. A receiver must have skipped it, or it must have missed its deadline. */
@@ -43,7 +43,7 @@ export class DeclaredLosses {
     // If an acknowledged message arrives later, the system had it all along, so it was undelivered and not lost.
     const check = isCommitted && messageChecks[anomaly.check].kind === 'lost' ? 'undelivered' : anomaly.check;
     const standing = { ...anomaly, check, seq: anomaly.seq ?? seq, describe };
-    this.#standing.set(message, { anomaly: standing, wasSkipped, faultCount: this.#faults.count });
+    this.#standing.set(message, { anomaly: standing, wasSkipped, faultCount: this.#disturbances.faultCount });
   }
 
   /**
@@ -53,7 +53,7 @@ export class DeclaredLosses {
   arrived(message: MessageRecord): boolean {
     const declaredLoss = message.declaredLostSeq === never ? undefined : this.#standing.get(message);
     if (declaredLoss === undefined) return false;
-    const wasOnlySlow = declaredLoss.wasSkipped && declaredLoss.faultCount === this.#faults.count;
+    const wasOnlySlow = declaredLoss.wasSkipped && declaredLoss.faultCount === this.#disturbances.faultCount;
     if (wasOnlySlow) this.#standing.delete(message);
     return !wasOnlySlow;
   }

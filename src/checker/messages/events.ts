@@ -1,4 +1,4 @@
-/** The input of the message checker. Simulated runs and recorded logs both translate to these events. */
+/** The history: the only input of the message checker. Simulated runs and recorded logs both translate to these events. */
 
 import type { ListChange, MessageId, NodeId, Outcome, RoomId } from '../../contract/index.ts';
 
@@ -24,6 +24,10 @@ export type HistoryFact =
       readonly isProbe?: boolean | undefined;
       /** The message is part of a load, or has a size that the scenario does not state. */
       readonly mayBeRefused?: boolean | undefined;
+      /** Messages that the sender had got before, although the history has those deliveries later. */
+      readonly causes?: readonly MessageId[] | undefined;
+      /** No order is known between this message and the earlier ones of its sender. */
+      readonly isUnchained?: boolean | undefined;
     } & MessageCopy)
   /**
    * The sender asks to edit or delete its message, once its earlier edits of that message have an outcome. `content` is
@@ -82,23 +86,65 @@ export type HistoryFact =
   /** The client is a peer-to-peer node, and so part of the system. This event must precede its other events. */
   | { readonly type: 'peer'; readonly node: NodeId }
   /**
+   * Describes a node, before any event that depends on it. `machine` is the client whose process runs this virtual user.
+   * `user` is the first device of this client's user. A server that `isStateless` keeps no messages, like a gateway.
+   */
+  | {
+      readonly type: 'node-described';
+      readonly node: NodeId;
+      readonly machine?: NodeId | undefined;
+      readonly user?: NodeId | undefined;
+      readonly isStateless?: boolean | undefined;
+    }
+  /**
    * The client's connection ends. A message that is already overdue is reported as late, even if it arrives after a
    * reconnect.
    */
   | { readonly type: 'disconnected'; readonly node: NodeId }
   /**
-   * A fault begins or ends. Faults may overlap. The name `exit` means that a program has exited by itself. The name
-   * `command` marks an operator command, and must be set in both events. With `stepUs`, the node's wall clock steps
-   * forward, or back if it is negative. With `message`, the client's handler fails for that message.
+   * A fault begins. Faults may overlap. The name `exit` means that a program has exited by itself, and `needs` are the
+   * servers that it depends on. The name `command` marks an operator command, and must be set in both events. With
+   * `stepUs`, the node's wall clock steps forward, or back if it is negative. With `message`, the client's handler fails
+   * for that message. `idleSinceUs` is the time of a server's last packet, if that came earlier.
    */
   | ({
-      readonly type: 'fault' | 'recovered';
+      readonly type: 'fault';
       readonly name?: string | undefined;
+      readonly onlyDelays?: boolean | undefined;
       readonly stepUs?: number | undefined;
       readonly message?: MessageId | undefined;
+      readonly needs?: readonly NodeId[] | undefined;
+      readonly idleSinceUs?: number | undefined;
+      readonly assumption?: Assumption | undefined;
     } & FaultPlace)
-  /** One step of an operation is delayed, or goes on. Holds may overlap. */
-  | { readonly type: 'hold-started' | 'hold-ended' }
+  | ({ readonly type: 'recovered'; readonly name?: string | undefined } & FaultPlace)
+  /**
+   * - `first-packet`: the server has its first packet since a fault with `idleSinceUs`.
+   * - `lost-power`: the node that is down has also lost what it had not synced.
+   */
+  | { readonly type: 'first-packet' | 'lost-power'; readonly node: NodeId }
+  /** The server never restarts. */
+  | { readonly type: 'server-retired'; readonly node: NodeId }
+  /**
+   * - `hold-started`, `hold-ended`: one step of an operation is delayed, or goes on. Holds may overlap.
+   * - `node-overloaded`: the backlog of a node has not been empty for a second. It holds for the next second.
+   * - `final-crash`: the run crashes all servers, to test that they keep the history.
+   */
+  | { readonly type: 'hold-started' | 'hold-ended' | 'node-overloaded' | 'final-crash' }
+  /**
+   * Since `sinceUs`, the client has been connected to servers that can serve the room. Without it, the client is not. The
+   * event precedes each delivery that misses its deadline, if the answer has changed.
+   */
+  | {
+      readonly type: 'room-reachable';
+      readonly node: NodeId;
+      readonly room: RoomId;
+      readonly sinceUs?: number | undefined;
+    }
+  /** The client's servers for the room have had more faults than the fault model allows, or no longer have. */
+  | { readonly type: 'outside-model' | 'inside-model'; readonly node: NodeId; readonly room: RoomId }
+  /** The client must get the message as if it had been sent at `sinceSeq`. */
+  | { readonly type: 'expected'; readonly node: NodeId; readonly message: MessageId; readonly sinceSeq: number }
   /** The first packet between a client and another node, or between two servers. */
   | { readonly type: 'contact'; readonly scope: 'client' | 'server'; readonly node: NodeId; readonly peer: NodeId }
   /** The client need not receive the message, for a reason that only the system knows, such as retention. */
@@ -154,21 +200,12 @@ export interface FaultPlace {
   readonly peers?: readonly NodeId[] | undefined;
   /** The fault hits all virtual users that run on the client's machine. */
   readonly hitsAllUsers?: boolean | undefined;
-  /** The fault cannot lose a message, like the loss of a segment that TCP retransmits. */
-  readonly onlyDelays?: boolean | undefined;
 }
+
+/** `unlogged`: any fault may have happened at any time. `no-end`: the fault may have ended without an event. */
+export type Assumption = 'unlogged' | 'no-end';
 
 export type HistoryEvent = HistoryFact & HistoryPosition;
-
-/**
- * The messages that a sender received between sending its previous message and this one. Only a history without a
- * common clock has these events. They come after all `sent` events and before any delivery, in causal order.
- */
-export interface Causes extends HistoryPosition {
-  readonly type: 'caused';
-  readonly message: MessageId;
-  readonly causes: readonly MessageId[];
-}
 
 export type EventOf<Type extends HistoryEvent['type']> = HistoryEvent & { readonly type: Type };
 

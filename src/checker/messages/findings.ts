@@ -1,8 +1,8 @@
 /** The output of the message checker: findings and counts. The code in `src/judge` turns them into a verdict. */
 import type { FindingKind, MessageId, Violation, ViolationDetails } from '../../contract/index.ts';
-import type { ExemptionReason } from './exemptions.ts';
 import type { Ledger } from './ledger.ts';
 import type { Outage } from './outages.ts';
+import type { ExemptionReason } from './reasons.ts';
 
 /** A missing delivery or outcome that may still arrive: no event proves its loss. */
 export interface AwaitedMessage {

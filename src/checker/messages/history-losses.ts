@@ -12,25 +12,23 @@
  */
 import { partitionPoint } from '../../base/lists.ts';
 import type { EventOf } from './events.ts';
-import type { Fault, FaultLog } from './fault-log.ts';
-import { type MessageCheckerOptions, type MessageRecord, never } from './records.ts';
+import type { Disturbance, Disturbances } from './exempt/disturbances.ts';
+import { type MessageRecord, never } from './records.ts';
 
 export class HistoryLosses {
-  readonly #options: MessageCheckerOptions;
-  readonly #faults: FaultLog;
+  readonly #disturbances: Disturbances;
   /** Maps each lost message to the restart that erased it. The first read that lacks the message sets the entry. */
   readonly #takenSeqs = new Map<Readonly<MessageRecord>, number | undefined>();
 
-  constructor(options: MessageCheckerOptions, faults: FaultLog) {
-    this.#options = options;
-    this.#faults = faults;
+  constructor(disturbances: Disturbances) {
+    this.#disturbances = disturbances;
   }
 
   /**
    * Finds and stores the restart that erased each `missing` message. `items` are the messages that the read returned.
    */
   add(read: EventOf<'read'>, missing: Iterable<MessageRecord>, items: readonly MessageRecord[]): void {
-    const { finalCrashSeq } = this.#faults;
+    const { finalCrashSeq } = this.#disturbances;
     const survivors = items.toSorted((one, other) => one.sentSeq - other.sentSeq);
     for (const message of missing) {
       if (this.#takenSeqs.has(message)) continue;
@@ -54,12 +52,11 @@ export class HistoryLosses {
    * that server had several crashes of the same type (process crash or power loss) since the send, returns the first,
    * because that one may already have erased the message.
    */
-  #findRestart(message: MessageRecord, untilSeq: number): Fault | undefined {
-    const onPath = this.#faults.on({ message, receivers: [] }).filter(({ scope }) => scope === 'crash');
+  #findRestart(message: MessageRecord, untilSeq: number): Disturbance | undefined {
+    const onPath = this.#disturbances.crashesOn({ message, receivers: [] });
     const crashes = onPath.filter(({ startSeq, endSeq }) => endSeq > message.sentSeq && startSeq < untilSeq);
     const last = crashes.at(-1);
     if (last === undefined) return undefined;
-    const isPowerLoss = (crash: Fault) => crash.node !== undefined && this.#options.lostPower?.(crash.node, crash);
-    return crashes.find((crash) => crash.node === last.node && isPowerLoss(crash) === isPowerLoss(last));
+    return crashes.find((crash) => crash.node === last.node && crash.isPowerLoss === last.isPowerLoss);
   }
 }

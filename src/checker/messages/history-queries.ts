@@ -3,14 +3,16 @@
  * answers to control its recovery phase, and to report what it has tested. No query reports an anomaly.
  */
 
+import { defined } from '../../base/assert.ts';
 import type { MessageId, NodeId, RoomId } from '../../contract/index.ts';
-import { deletionOf } from './changes.ts';
-import type { Facts } from './exemptions.ts';
+import type { DeliveryPath, Query } from './exempt/disturbances.ts';
+import { findInTime } from './exempt/table.ts';
+import type { Facts } from './facts.ts';
 import type { ListCheck } from './lists.ts';
 import type { LossCheck } from './losses.ts';
 import type { MessageStore } from './message-store.ts';
 import type { PersistenceEvidence } from './persistence.ts';
-import { type MessageRecord, never, type Receiver, type RoomRecord } from './records.ts';
+import { deletionOf, type MessageRecord, never, type Receiver, type RoomRecord } from './records.ts';
 import { differenceOfStates } from './states.ts';
 import type { VersionCheck } from './versions.ts';
 
@@ -44,7 +46,7 @@ export class HistoryQueries {
   }
 
   get hasFaults(): boolean {
-    return this.#facts.faults.count > 0;
+    return this.#facts.disturbances.faultCount > 0;
   }
 
   /**
@@ -87,13 +89,26 @@ export class HistoryQueries {
       never,
     );
     return new Set(
-      this.#facts.faults.crashes.filter(({ startSeq }) => startSeq > firstSeq).flatMap(({ node }) => node ?? []),
+      this.#facts.disturbances.crashes.filter(({ startSeq }) => startSeq > firstSeq).flatMap(({ node }) => node ?? []),
     );
   }
 
   /** Whether the receiver is still missing the message, and no exemption allows that. */
   isAwaited(message: MessageRecord, receiver: Receiver): boolean {
     return this.#losses.isAwaited(message, receiver);
+  }
+
+  /** Whether the history shows a fault that fits the query, and that began before the message was overdue. */
+  hasFault(path: DeliveryPath, query: Query): boolean {
+    const fault = findInTime(path, this.#facts, query);
+    return fault !== undefined && fault.assumption !== 'unlogged';
+  }
+
+  /** For each room of the client, the first message after its latest delivery that it must still get. */
+  nextExpectedAt(node: NodeId): readonly MessageRecord[] {
+    return this.#store
+      .roomsOf(node)
+      .flatMap((room) => this.#losses.nextExpected(room, defined(room.receiverOf(node), 'the receiver')) ?? []);
   }
 
   /** Whether the client displays an old version of a message, although a later edit or deletion was acknowledged. */
@@ -133,7 +148,9 @@ export class HistoryQueries {
       if (sender !== node) recoveredSeq = Math.max(recoveredSeq, sentSeq);
     });
     const timesUs = [requestedUs, requestedUs + this.#facts.latencyLimitUs];
-    return timesUs.some((atUs) => this.#facts.faults.near(node, atUs, recoveredSeq) !== undefined);
+    return timesUs.some((atUs) =>
+      this.#facts.disturbances.near(node, atUs).some(({ endSeq }) => endSeq > recoveredSeq),
+    );
   }
 
   /**

@@ -5,8 +5,8 @@
  */
 import { assert } from '../../base/assert.ts';
 import type { MessageId, NodeId, RoomId } from '../../contract/index.ts';
-import { type Exemption, type ExemptionReason, exemptions } from './exemptions.ts';
-import type { Fault } from './fault-log.ts';
+import type { Disturbance } from './exempt/disturbances.ts';
+import { type Exemption, type ExemptionReason, exemptions } from './reasons.ts';
 import type { MessageCheckerOptions, MessageRecord } from './records.ts';
 
 /** The number of deliveries in each state. Invariant: the five counts add up to `total`. */
@@ -31,7 +31,7 @@ export interface LedgerEntry {
   readonly receiver: string | null;
   readonly reason: ExemptionReason;
   /**
-   * The fault that explains the loss. Null if the checker could not judge the loss, or if the loss needs no
+   * The disturbance that explains the loss. Null if the checker could not judge the loss, or if the loss needs no
    * fault, like a refusal. Also null if several faults together exceeded the fault model; the run's `outsideModel` lists
    * those.
    */
@@ -70,6 +70,10 @@ export class LedgerBuilder {
     return this.#undecidedLosses.length < maxEntries;
   }
 
+  hasUndecided(reason: ExemptionReason): boolean {
+    return this.#undecidedLosses.some((entry) => entry.reason === reason);
+  }
+
   get findingCount(): number {
     return this.#counts.findings;
   }
@@ -105,17 +109,17 @@ export class LedgerBuilder {
     };
   }
 
-  #entryOf(message: MessageRecord, receiver: NodeId | undefined, { reason, fault }: Exemption): LedgerEntry {
+  #entryOf(message: MessageRecord, receiver: NodeId | undefined, { reason, disturbance }: Exemption): LedgerEntry {
     return {
       message: message.id,
       room: message.room.name,
       receiver: receiver === undefined ? null : this.#options.nameOfNode(receiver),
       reason,
-      fault: fault === undefined ? null : this.#describe(fault),
+      fault: disturbance === undefined || reason === 'unknown-fault' ? null : this.#describe(disturbance),
     };
   }
 
-  #describe({ name, node, peers = [], startUs, endUs }: Fault): LedgerEntry['fault'] {
+  #describe({ name, node, peers = [], startUs, endUs }: Disturbance): LedgerEntry['fault'] {
     const nodes = node === undefined ? [] : [node, ...peers];
     return { name, nodes: nodes.map(this.#options.nameOfNode), startUs: startUs ?? null, endUs: endUs ?? null };
   }

@@ -7,13 +7,23 @@ import { countTimes, itemAt } from '../../base/lists.ts';
 import type { NodeId } from '../../contract/index.ts';
 import type { Anomalies, Anomaly } from './anomalies.ts';
 import { findEffect, mayHaveEffectBy } from './causality.ts';
-import { deletionOf, mayStayPending } from './changes.ts';
+import { mayStayPending } from './changes.ts';
+import { ruleAgainstDuplicates } from './checks.ts';
 import type { EventOf, HistoryPosition } from './events.ts';
-import { type Facts, isUnacknowledged } from './exemptions.ts';
+import { exemptionOfRepeat, mayBeForgotten } from './exempt/table.ts';
+import { isRecoveryDue } from './expected/deadlines.ts';
+import type { Facts } from './facts.ts';
 import type { OrderCheck } from './order.ts';
 import { descendantsOf } from './order-graph.ts';
-import { type MessageRecord, nameOfMessage, never, type Receiver, type RoomRecord } from './records.ts';
-import { exemptionOfDuplicate, ruleAgainstDuplicates } from './repeats.ts';
+import {
+  deletionOf,
+  isUnacknowledged,
+  type MessageRecord,
+  nameOfMessage,
+  never,
+  type Receiver,
+  type RoomRecord,
+} from './records.ts';
 import { settledOf, type VisibleEntry, VisibleList } from './visible-list.ts';
 
 type MessagePredicate = (message: MessageRecord) => boolean;
@@ -180,7 +190,6 @@ export class ListCheck {
    */
   #placedSeq(entry: MessageRecord): number {
     const { room, firstReceiver, committedSeq, acknowledgedSeq } = entry;
-    if (this.#facts.happensBefore !== undefined) return never;
     if (this.#hasFixedPlaces && this.#facts.guarantees.order.includes('real-time')) return committedSeq;
     const arrivedSeq = firstReceiver === undefined ? never : room.receiverOf(firstReceiver)?.deliveries.get(entry);
     if (arrivedSeq === undefined) return never;
@@ -192,11 +201,9 @@ export class ListCheck {
    * crashed server was allowed to lose.
    */
   #mustStay(message: MessageRecord, list: VisibleList, node: NodeId): boolean {
-    const { guarantees, faults } = this.#facts;
-    if (message.outcome === 'rejected' || isUnacknowledged({ message }) || deletionOf(message) !== undefined)
-      return false;
+    if (message.outcome === 'rejected' || isUnacknowledged(message) || deletionOf(message) !== undefined) return false;
     if (list.hasPending(message) && mayStayPending(message, node)) return false;
-    return guarantees.persisted || !faults.mayHaveCrashed(message.sentSeq);
+    return !mayBeForgotten(message, this.#facts);
   }
 
   /**
@@ -208,21 +215,20 @@ export class ListCheck {
     list: VisibleList,
     { node, seq, atUs }: HistoryPosition & { readonly node: NodeId },
   ): void {
-    const { faults, listsAllFaults } = this.#facts;
     const receiver = room.receiverOf(node);
-    if (receiver?.state !== 'member' || !listsAllFaults) return;
+    if (receiver?.state !== 'member') return;
     for (const [message, { sinceUs }] of list.holes) {
-      const isDue = faults.isRecoveryDue({ message, receivers: [receiver] }, sinceUs, atUs);
+      const isDue = isRecoveryDue({ message, receivers: [receiver] }, { startUs: sinceUs, endUs: atUs }, this.#facts);
       if (isDue && this.#mustStay(message, list, node)) this.#anomalies.add(this.anomalyOfVanished(message, node, seq));
     }
   }
 
   #reportTwice(list: VisibleList, message: MessageRecord, event: EventOf<'listed'>): void {
     const { node, room, seq } = event;
-    const { check, although } = ruleAgainstDuplicates(this.#facts);
+    const { check, although } = ruleAgainstDuplicates(this.#facts.guarantees);
     // A pending entry is no delivery, so it does not repeat a job.
     const isEcho = check === 'repeated' && list.hasPending(message);
-    const exemption = isEcho ? 'at-least-once' : exemptionOfDuplicate(message, event, this.#facts);
+    const exemption = isEcho ? 'at-least-once' : exemptionOfRepeat({ message, node, seq }, this.#facts)?.reason;
     if (exemption !== undefined) {
       message.hasDuplicates ||= !list.hasPending(message);
       this.#anomalies.exempt('duplicated', message, exemption);

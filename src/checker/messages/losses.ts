@@ -8,30 +8,32 @@ import { assert } from '../../base/assert.ts';
 import { itemAt } from '../../base/lists.ts';
 import { allowsMissedMessages, type NodeId } from '../../contract/index.ts';
 import type { Anomalies } from './anomalies.ts';
-import { deletionOf } from './changes.ts';
 import type { MessageCheck } from './checks.ts';
-import {
-  type Exemption,
-  type ExemptionReason,
-  exemptionOf,
-  exemptionOfFailedProbe,
-  type Facts,
-  isGivenUp,
-  isUnacknowledged,
-  leaveOf,
-  type Miss,
-  type Strictness,
-} from './exemptions.ts';
-import { type Gap, GapFinder, type Missing } from './gaps.ts';
-import { LatencyCheck } from './latency.ts';
+import { doubtAboutProbe } from './doubt/doubts.ts';
+import { mayLackAcknowledgement } from './exempt/table.ts';
+import { isVoid } from './expected/expected.ts';
+import { type Gap, GapFinder, type Missing } from './expected/gaps.ts';
+import { findingsBeforeSample, sampleReceivers } from './expected/receiver-sample.ts';
+import { UndeliveredMessages } from './expected/undelivered.ts';
+import { isExpectedOnlyIfUniform } from './expected/uniformity.ts';
+import type { Facts, Miss, Strictness } from './facts.ts';
+import type { LatencyCheck } from './latency.ts';
 import type { LedgerBuilder } from './ledger.ts';
 import type { ListAccount, ListCheck } from './lists.ts';
 import type { OrderCheck } from './order.ts';
-import { findingsBeforeSample, sampleReceivers } from './receiver-sample.ts';
-import { type MessageRecord, nameOfMessage, never, type Receiver, type RoomRecord } from './records.ts';
+import { judgeMiss } from './questions.ts';
+import type { Exemption } from './reasons.ts';
+import {
+  deletionOf,
+  isGivenUp,
+  isUnacknowledged,
+  type MessageRecord,
+  nameOfMessage,
+  never,
+  type Receiver,
+  type RoomRecord,
+} from './records.ts';
 import { findHiddenGap } from './segments.ts';
-import { UndeliveredMessages } from './undelivered.ts';
-import { isExpectedOnlyIfUniform } from './uniformity.ts';
 
 /**
  * In a large room, every client can miss every message. After this many missing deliveries, the check stops counting
@@ -69,11 +71,11 @@ export class LossCheck {
   readonly #lastPending = new Map<RoomRecord, number>();
   readonly #undelivered = new UndeliveredMessages();
 
-  constructor(facts: Facts, lists: ListCheck, order: OrderCheck) {
+  constructor(facts: Facts, lists: ListCheck, order: OrderCheck, latency: LatencyCheck) {
     this.#order = order;
     this.#lists = lists;
     this.#facts = facts;
-    this.#latency = new LatencyCheck(facts);
+    this.#latency = latency;
   }
 
   isExempt(message: MessageRecord, node: NodeId): boolean {
@@ -92,7 +94,7 @@ export class LossCheck {
   }
 
   check(room: RoomRecord, accounts: LossAccounts): void {
-    const { guarantees, listsAllFaults } = this.#facts;
+    const { guarantees, sendersNeedOutcomes } = this.#facts;
     const { stage, anomalies } = accounts;
     // A run polls all its rooms many times per second, and most of them lack nothing. A list may still drop a message.
     const isComplete = !this.#lists.hasAny(room) && room.isFullyDelivered();
@@ -105,7 +107,7 @@ export class LossCheck {
       const hidden = findHiddenGap(room, isFinished, this.#facts);
       if (hidden !== undefined) anomalies.add(hidden);
     }
-    if (isFinished && listsAllFaults) this.#checkOutcomes(room, stage, anomalies);
+    if (isFinished && sendersNeedOutcomes) this.#checkOutcomes(room, stage, anomalies);
   }
 
   /** Returns the first message after the receiver's latest delivery that the receiver must still get. */
@@ -124,7 +126,7 @@ export class LossCheck {
     if (!isAfterJoin || isVoid(message)) return false;
     if (receiver.deliveries.has(message)) return false;
     if (this.#facts.guarantees.to === 'one') return false;
-    return exemptionOf(this.#missOf(receiver, [message, undefined], 'pending'), this.#facts) === undefined;
+    return judgeMiss(this.#missOf(receiver, [message, undefined], 'pending'), this.#facts) === undefined;
   }
 
   /**
@@ -132,12 +134,13 @@ export class LossCheck {
    * only valid if the guarantees do not allow a member to miss any message.
    */
   #mayHideGap(room: RoomRecord): boolean {
-    const { guarantees, faults, clients } = this.#facts;
+    const { guarantees, disturbances, clients } = this.#facts;
     // If replicas report their log, each member's missing messages are already known exactly.
     if (room.applied.length > 0) return false;
     // The comparison would only rediscover a violation that is already reported.
     if (room.hasDeclaredLosses || room.isOrderViolated) return false;
-    const hasExpiries = this.#exempt.size > 0 || faults.mayExpireEarly;
+    const mayExpireEarly = typeof guarantees.history === 'object' && !disturbances.clockSteps.isEmpty;
+    const hasExpiries = this.#exempt.size > 0 || mayExpireEarly;
     const hasDeletions = room.changed.some((message) => deletionOf(message) !== undefined);
     if (hasExpiries || hasDeletions) return false;
     if (!guarantees.order.includes('total') || clients.peers.size > 0) return false;
@@ -150,20 +153,21 @@ export class LossCheck {
     let sample: ReadonlySet<Receiver> | undefined;
     let gapCount = 0;
     for (const [index, receiver] of room.receivers.entries()) {
-      const mayTakeSample = this.#facts.hasNoWaivers && ledger.findingCount >= findingsBeforeSample;
-      if (mayTakeSample) sample ??= sampleReceivers(room, index);
+      if (ledger.findingCount >= findingsBeforeSample) sample ??= sampleReceivers(room, index);
       const isCounting = gapCount < maxCountedGaps && (sample?.has(receiver) ?? true);
       anomalies.isLowerBound ||= !isCounting;
       const list = this.#lists.accountOf(room, receiver);
       ledger.add('delivered', receiver.deliveries.size - this.#checkVanished(receiver, list, accounts));
-      if (!isCounting && anomalies.hasViolation) {
+      // Without persistence, a fault that the history may lack leaves all further gaps undecided too.
+      const staysUndecided = !isCounting && !this.#facts.guarantees.persisted && ledger.hasUndecided('unknown-fault');
+      if (!isCounting && (anomalies.hasViolation || staysUndecided)) {
         ledger.add('undecided', room.messages.length - receiver.deliveries.size);
         continue;
       }
       const candidates = isCounting ? undefined : this.#mayBeExpected(room, receiver);
       const missing = finder.of(receiver, candidates);
       gapCount += missing.gaps.length;
-      this.#addOutside(room, receiver, missing, this.#doubtOutside(receiver, candidates !== undefined), ledger);
+      this.#addOutside(room, receiver, missing, candidates !== undefined, ledger);
       for (const gap of missing.gaps) this.#checkMissing(this.#missOf(receiver, gap, stage, list), accounts);
     }
   }
@@ -185,37 +189,24 @@ export class LossCheck {
   }
 
   /**
-   * A receiver need not get messages that were sent while it was not a member. Returns the reason why the checker
-   * cannot be sure which messages those are, or undefined if it can.
-   */
-  #doubtOutside({ state, joinedSeq, subscriptions }: Receiver, isFiltered: boolean): ExemptionReason | undefined {
-    // Only a common clock shows that a message lies outside a membership or a subscription.
-    if (this.#facts.happensBefore !== undefined) return 'no-common-clock';
-    if (isFiltered && subscriptions.length === 0) return 'faults-unknown';
-    // A stuck receiver has missed the probe messages that test recovery. They look like messages from outside its
-    // membership if its join was never acknowledged, or if the search considered only some messages (`isFiltered`).
-    const hasProbesOutside = isFiltered || joinedSeq === never;
-    if (state === 'stuck' && hasProbesOutside) return 'stuck';
-    return undefined;
-  }
-
-  /**
-   * Counts the undelivered messages that were not checked as gaps, such as those sent before the receiver joined. They
-   * count as not expected or, if `doubt` is set, as undecided.
+   * Counts the undelivered messages that were not checked as gaps, such as those sent before the receiver joined. The
+   * probes that a stuck receiver has missed are among them if its join was never acknowledged, or if the search has
+   * considered only some messages (`isFiltered`).
    */
   #addOutside(
     { messages }: RoomRecord,
-    { node, deliveries }: Receiver,
+    { node, deliveries, state, joinedSeq }: Receiver,
     { gaps, outsideCount }: Missing,
-    doubt: ExemptionReason | undefined,
+    isFiltered: boolean,
     ledger: LedgerBuilder,
   ): void {
-    ledger.add(doubt === undefined ? 'notExpected' : 'undecided', outsideCount);
-    if (doubt === undefined || outsideCount === 0) return;
+    const hasProbesOutside = state === 'stuck' && (isFiltered || joinedSeq === never);
+    ledger.add(hasProbesOutside ? 'undecided' : 'notExpected', outsideCount);
+    if (!hasProbesOutside || outsideCount === 0) return;
     if (!ledger.listsUndecided) return;
     const inGaps = new Set(gaps.map(([message]) => message));
     const outside = messages.filter((message) => !deliveries.has(message) && !inGaps.has(message));
-    for (const message of outside) ledger.listUndecided(message, node, { reason: doubt });
+    for (const message of outside) ledger.listUndecided(message, node, { reason: 'stuck' });
   }
 
   /** A run calls this many times per second, so it must not visit all 100,000 members of a large room each time. */
@@ -244,12 +235,10 @@ export class LossCheck {
     const isSkipped = laterMessage !== undefined && this.#doesSkipProveLoss(receiver);
     const skippedSeq = isSkipped ? receiver.deliveries.get(laterMessage) : undefined;
     assert(!receiver.deliveries.has(message), 'a gap is no delivery');
-    const isExempt = this.isExempt(message, receiver.node);
-    const miss = { message, receivers: [receiver], laterMessage, skippedSeq: skippedSeq ?? never, isExempt, stage };
+    const isTooOld = this.isExempt(message, receiver.node) || list?.isBeforeList(message);
     // A later message in a displayed list does not prove a loss, because the client may still fill in the gap.
-    return list
-      ? { ...miss, laterMessage: undefined, skippedSeq: never, isBeforeList: list.isBeforeList(message) }
-      : miss;
+    if (list) return { message, receivers: [receiver], laterMessage: undefined, skippedSeq: never, isTooOld, stage };
+    return { message, receivers: [receiver], laterMessage, skippedSeq: skippedSeq ?? never, isTooOld, stage };
   }
 
   /**
@@ -264,13 +253,11 @@ export class LossCheck {
 
   /**
    * Checks that the messages that a peer-to-peer node is missing leave no gap in the guaranteed order. For example, the
-   * message of a crashed sender may be lost, but then no node may deliver that sender's next message. This needs a
-   * common clock, to know which messages were sent after the node joined.
+   * message of a crashed sender may be lost, but then no node may deliver that sender's next message.
    */
   #checkGapsOfPeers({ receivers, messages }: RoomRecord, anomalies: Anomalies): void {
-    const { guarantees, clients, happensBefore } = this.#facts;
+    const { guarantees, clients } = this.#facts;
     if (guarantees.to !== 'members' || allowsMissedMessages(guarantees)) return;
-    if (happensBefore !== undefined) return;
     for (const receiver of receivers.filter(({ node, showsList }) => clients.isPeer(node) && !showsList)) {
       const { node, joinedSeq, deliveries, state } = receiver;
       if (!guarantees.uniform && clients.isStopped(node)) continue;
@@ -284,13 +271,10 @@ export class LossCheck {
 
   /** Returns the messages whose loss may be a violation, or undefined if that is true of all messages. */
   #mayBeExpected(room: RoomRecord, { subscriptions }: Receiver): ReadonlySet<MessageRecord> | undefined {
-    const { guarantees, listsAllFaults } = this.#facts;
+    const { guarantees } = this.#facts;
     const needsSubscription = allowsMissedMessages(guarantees) || guarantees.to === 'subscribed';
-    if (needsSubscription && subscriptions.length > 0) {
-      return new Set(subscriptions.flatMap(({ startSeq, endSeq }) => room.sentBetween(startSeq, endSeq)));
-    }
-    const unlistedFaultExempts = !guarantees.persisted && !listsAllFaults;
-    return unlistedFaultExempts ? new Set() : undefined;
+    if (!needsSubscription || subscriptions.length === 0) return undefined;
+    return new Set(subscriptions.flatMap(({ startSeq, endSeq }) => room.sentBetween(startSeq, endSeq)));
   }
 
   /**
@@ -302,14 +286,12 @@ export class LossCheck {
     const working = members.filter(({ state }) => state === 'member');
     const receivers = working.length > 0 ? working : members.slice(-1);
     for (const message of room.messages) {
-      const isExempt = this.#exempt.has(message);
-      const miss = { message, receivers, laterMessage: undefined, skippedSeq: never, isExempt, stage };
+      const miss = { message, receivers, skippedSeq: never, isTooOld: this.#exempt.has(message), stage };
       if (message.firstReceiver !== undefined) ledger.add('delivered');
       // A message that was sent before the log begins may also have been consumed before it begins.
-      else if (message.sentSeq < 0) ledger.add('undecided');
+      else if (message.sender === undefined) ledger.add('undecided');
       else if (receivers.length > 0) this.#checkMissing(miss, accounts);
-      else if (this.#facts.listsAllFaults || isVoid(message)) ledger.add('notExpected');
-      else this.#addExemption(miss, { reason: 'no-receiver' }, accounts);
+      else ledger.add('notExpected');
     }
   }
 
@@ -320,15 +302,16 @@ export class LossCheck {
     const miss = this.#endedByDeclaredLoss(gap);
     if (isVoid(miss.message)) {
       if (stage === 'pending') return false;
-      if (isFailedProbe(miss)) this.#addExemption(miss, exemptionOfFailedProbe(miss, this.#facts), accounts);
-      else ledger.add('notExpected');
+      const doubt = doubtAboutProbe(miss, this.#facts);
+      if (doubt === undefined) ledger.add('notExpected');
+      else this.#addExemption(miss, doubt, accounts);
       return false;
     }
     const exemption = this.#timelyExemptionOf(miss);
     if (exemption === undefined) this.#report(miss, anomalies);
     else if (stage === 'pending') return false;
     else if (!this.#reportLongWait(miss, exemption, accounts)) {
-      this.#addExemption(miss, isProbeOfStuckReceiver(miss) ? { reason: 'stuck' } : exemption, accounts);
+      this.#addExemption(miss, doubtAboutProbe(miss, this.#facts) ?? exemption, accounts);
       return false;
     }
     ledger.add('findings');
@@ -351,19 +334,14 @@ export class LossCheck {
    * 3. An hour later, c2 leaves. The crash is the exemption, so c2 does not count as having waited an hour for m1.
    */
   #timelyExemptionOf(miss: Miss): Exemption | undefined {
-    const exemption = exemptionOf(miss, this.#facts);
-    const seq = exemption && this.#startOf(exemption, miss);
+    const exemption = judgeMiss(miss, this.#facts);
+    const seq = exemption?.fromSeq;
     const beginsBeforeSkip = seq !== undefined && seq < miss.skippedSeq;
-    if (!beginsBeforeSkip || isUnacknowledged(miss)) return exemption;
+    if (!beginsBeforeSkip || isUnacknowledged(miss.message)) return exemption;
     const { sentUs = never } = miss.message;
     const waitUs = (this.#facts.timeOf(seq) ?? 0) - sentUs;
     if (waitUs <= this.#latency.shortestLimitUs) return exemption;
     return this.#timelyExemptionOf({ ...miss, skippedSeq: seq }) ?? exemption;
-  }
-
-  #startOf({ reason, fault }: Exemption, miss: Miss): number | undefined {
-    const isLeave = reason === 'left' || reason === 'rejoined';
-    return isLeave ? leaveOf(miss, this.#facts) : fault?.startSeq;
   }
 
   /**
@@ -374,15 +352,14 @@ export class LossCheck {
    * 3. c2 leaves, a server crashes, or the log ends. m1 is no longer expected, but it was late.
    */
   #reportLongWait(miss: Miss, exemption: Exemption, { nowUs, anomalies }: LossAccounts): boolean {
-    const { reachableSinceUs, checksLatency, timeOf } = this.#facts;
+    const { deadline, timeOf } = this.#facts;
     // If clients report their connections, a message's delivery deadline was already checked during the run.
-    if (reachableSinceUs !== undefined || isUnacknowledged(miss)) return false;
+    if (this.#latency.hasConnections || isUnacknowledged(miss.message)) return false;
     const { message } = miss;
-    const { reason } = exemption;
+    const { reason, fromSeq: seq } = exemption;
     const receiver = itemAt(likelyReceivers(miss), 0);
-    if (reason === 'not-subscribed') return this.#latency.checkSubscription(message, receiver, anomalies);
-    const seq = this.#startOf(exemption, miss);
-    const waitsUntilEnd = reason === 'unfinished' && checksLatency;
+    if (reason === 'absent' && seq === undefined) return this.#latency.checkSubscription(message, receiver, anomalies);
+    const waitsUntilEnd = reason === 'unfinished' && deadline !== 'none';
     if (seq === undefined && !waitsUntilEnd) return false;
     const atUs = seq === undefined ? nowUs : timeOf(seq);
     if (atUs === undefined) return false;
@@ -401,12 +378,12 @@ export class LossCheck {
   }
 
   #violatedCheckOf({ message, skippedSeq }: Miss): MessageCheck {
-    const { listsAllFaults, guarantees, faults, clients } = this.#facts;
+    const { guarantees, disturbances, clients } = this.#facts;
     if (isExpectedOnlyIfUniform(message, this.#facts)) return 'uniformity';
     if (guarantees.persisted && clients.dependsOnDisks(message)) return 'acknowledged-lost';
     if (!this.#isLost(message)) return 'undelivered';
-    if (isGivenUp({ message })) return 'send-failed';
-    const hasCrashed = listsAllFaults && faults.mayHaveCrashed(message.sentSeq, skippedSeq);
+    if (isGivenUp(message)) return 'send-failed';
+    const hasCrashed = disturbances.hasCrashBetween(message.sentSeq, skippedSeq);
     return hasCrashed && guarantees.persisted ? 'acknowledged-lost' : 'validity';
   }
 
@@ -438,7 +415,7 @@ export class LossCheck {
    * hit the message's route, or if the sender never reports acknowledgements.
    */
   #checkOutcomes(room: RoomRecord, stage: Strictness, anomalies: Anomalies): void {
-    const { guarantees, nameOfNode, isOutsideModel, faults } = this.#facts;
+    const { guarantees, nameOfNode, disturbances } = this.#facts;
     if (allowsMissedMessages(guarantees) || room.unanswered.size === 0) return;
     const byProcess = new Map<MessageRecord, MessageRecord[]>();
     for (const message of room.unanswered) byProcess.getOrInsertComputed(message.firstOfSender, () => []).push(message);
@@ -449,8 +426,7 @@ export class LossCheck {
       for (const message of unanswered) {
         const { isProbe, committedSeq, declaredLostSeq } = message;
         if (isProbe || !isAccounted(message, stage)) continue;
-        const isHit = () => faults.find({ message, receivers: [] }, ({ onlyDelays }) => !onlyDelays) !== undefined;
-        const isDeliveryEnough = () => !getsOutcomes || isHit();
+        const isDeliveryEnough = () => !getsOutcomes || mayLackAcknowledgement(message, this.#facts);
         if (committedSeq !== never && isDeliveryEnough()) continue;
         const describe = () => {
           const name = nameOfMessage(message.id);
@@ -461,7 +437,7 @@ export class LossCheck {
           return { description, nodes: [sender] };
         };
         const seq = declaredLostSeq === never ? undefined : declaredLostSeq;
-        if (stage === 'finished' && isOutsideModel?.(sender, room.name))
+        if (stage === 'finished' && disturbances.isOutsideModel(sender, room.name))
           anomalies.exempt('unresolved', message, 'outside-model');
         else anomalies.add({ check: 'unresolved', message, room: room.name, seq, describe });
       }
@@ -471,7 +447,7 @@ export class LossCheck {
   #describeLost(message: MessageRecord, receivers: readonly NodeId[]) {
     const name = nameOfMessage(message.id);
     const failure = message.mayBeRefused ? 'too late for a refusal' : 'which no fault on its path explains';
-    const subject = isGivenUp({ message })
+    const subject = isGivenUp(message)
       ? `the send of ${name} has failed, ${failure}`
       : `${name} ${describeCommit(message, this.#facts)}`;
     const holders = message.room.receivers.filter(({ deliveries }) => deliveries.has(message));
@@ -479,7 +455,7 @@ export class LossCheck {
     const noun = message.isMisdelivered ? 'member' : 'client';
     return {
       description: `${subject}, and no ${holders.length > 0 ? others : ''}${noun} ever delivered it${inRoomOf(message)}`,
-      nodes: isGivenUp({ message }) ? [message.sender, ...receivers] : [...receivers, message.sender],
+      nodes: isGivenUp(message) ? [message.sender, ...receivers] : [...receivers, message.sender],
     };
   }
 
@@ -534,38 +510,6 @@ const maxNamedReceivers = 4;
 function likelyReceivers({ message, receivers }: Miss): readonly Receiver[] {
   const consumers = receivers.filter(({ deliveries, node }) => deliveries.size > 0 || !message.room.lastSent.has(node));
   return (consumers.length > 0 ? consumers : receivers).slice(0, maxNamedReceivers);
-}
-
-/**
- * Whether nobody needs to get the message: it was rejected, it may be deleted, or it is a probe message that the system
- * never accepted, which the next probe replaces.
- */
-function isVoid(message: MessageRecord): boolean {
-  if (message.outcome === 'rejected' || deletionOf(message) !== undefined) return true;
-  return message.isProbe && isUnacknowledged({ message });
-}
-
-/**
- * Whether this is a probe message that failed, and no later probe of the same sender has arrived. A rejection is an
- * answer, so it counts only if the receiver is stuck.
- */
-function isFailedProbe(miss: Miss): boolean {
-  const { isProbe, outcome, room, index, sender } = miss.message;
-  if (!isProbe || (outcome === 'rejected' && !isProbeOfStuckReceiver(miss))) return false;
-  for (let later = index + 1; later < room.messages.length; later++) {
-    const message = itemAt(room.messages, later);
-    const isRetry = message.isProbe && message.sender === sender;
-    if (isRetry && !isVoid(message)) return false;
-  }
-  return true;
-}
-
-/**
- * Whether the missing message is a recovery probe, and its receiver was declared stuck for getting no probe. Such a
- * loss must not be counted as tolerated.
- */
-function isProbeOfStuckReceiver({ message, receivers }: Miss): boolean {
-  return message.isProbe && receivers.some(({ state }) => state === 'stuck');
 }
 
 /** Returns a phrase that says why the message had to be delivered, such as "was acknowledged to c2". */

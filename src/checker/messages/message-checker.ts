@@ -18,10 +18,16 @@ import { AnomalyReporter } from './anomaly-reporter.ts';
 import { isChange, type Version, versionBeginningWith, versionWith } from './changes.ts';
 import { Clients } from './clients.ts';
 import { DeclaredLosses } from './declared-losses.ts';
-import type { Causes, EventOf, HistoryEvent, HistoryPosition, Receipt } from './events.ts';
-import type { Facts } from './exemptions.ts';
-import { FailedSends } from './failed-sends.ts';
-import { FaultLog } from './fault-log.ts';
+import type { EventOf, HistoryEvent, HistoryPosition, Receipt } from './events.ts';
+import { Disturbances } from './exempt/disturbances.ts';
+import { effectsOf } from './exempt/effects.ts';
+import { FailedSends } from './exempt/failed-sends.ts';
+import { handlerErrorsOf } from './exempt/table.ts';
+import { changeMembership, type MemberEvent, receiverOf, restartClient } from './expected/memberships.ts';
+import type { ReadGaps } from './expected/reads.ts';
+import { withdrawCommits } from './expected/uniformity.ts';
+import type { Facts } from './facts.ts';
+import { type FaultPeriod, faultPeriodsOf } from './fault-periods.ts';
 import type { MessageFindings, Pending, Persistence } from './findings.ts';
 import { HistoryLosses } from './history-losses.ts';
 import { HistoryQueries } from './history-queries.ts';
@@ -30,14 +36,12 @@ import { LatencyCheck } from './latency.ts';
 import { isClean, LedgerBuilder } from './ledger.ts';
 import { ListCheck } from './lists.ts';
 import { type LossAccounts, LossCheck } from './losses.ts';
-import { changeMembership, type MemberEvent, receiverOf, restartClient } from './memberships.ts';
 import { MessageStore } from './message-store.ts';
 import { OrderCheck } from './order.ts';
 import { OutageMeter } from './outages.ts';
 import { checkPendingEntries } from './pending-entries.ts';
 import { PersistenceEvidence } from './persistence.ts';
 import { ReadCheck } from './read-check.ts';
-import type { ReadGaps } from './reads.ts';
 import {
   commit,
   type MessageCheckerOptions,
@@ -48,7 +52,6 @@ import {
 } from './records.ts';
 import { RemovalCheck } from './removals.ts';
 import { checkStates, differenceOfStates } from './states.ts';
-import { withdrawCommits } from './uniformity.ts';
 import { VersionCheck } from './versions.ts';
 import type { VisibleEntry, VisibleList } from './visible-list.ts';
 
@@ -59,7 +62,7 @@ export class MessageChecker {
    * Counts the deliveries that are not repeats, as a measure of progress. A replay after a restart counts only once.
    */
   readonly progress = { workload: 0, probes: 0 };
-  readonly faults: FaultLog;
+  readonly disturbances: Disturbances;
   readonly historyLosses: HistoryLosses;
   readonly queries: HistoryQueries;
   readonly #options: MessageCheckerOptions;
@@ -88,20 +91,21 @@ export class MessageChecker {
   constructor(options: MessageCheckerOptions) {
     this.#options = options;
     this.#store = new MessageStore(options, this.#clients);
-    this.faults = new FaultLog(options, this.#store, this.#clients.peers);
-    this.historyLosses = new HistoryLosses(options, this.faults);
-    const failedSends = new FailedSends(options, this.faults.holds);
-    const facts = { ...options, faults: this.faults, clients: this.#clients, failedSends };
+    const disturbances = new Disturbances(options, this.#clients);
+    this.disturbances = disturbances;
+    this.historyLosses = new HistoryLosses(disturbances);
+    const failedSends = new FailedSends(disturbances);
+    const facts = { ...options, store: this.#store, clients: this.#clients, disturbances, failedSends };
     this.#facts = facts;
     this.#order = new OrderCheck(facts, this.#anomalies);
     this.#lists = new ListCheck(facts, this.#anomalies, this.#order);
-    this.#losses = new LossCheck(facts, this.#lists, this.#order);
+    this.#latency = new LatencyCheck(facts);
+    this.#losses = new LossCheck(facts, this.#lists, this.#order, this.#latency);
     this.#versions = new VersionCheck(facts, this.#anomalies, this.#lists);
     this.#removals = new RemovalCheck(facts, this.#anomalies);
-    this.#declaredLosses = new DeclaredLosses(this.faults);
-    this.#latency = new LatencyCheck(facts);
+    this.#declaredLosses = new DeclaredLosses(disturbances);
     this.#outages = new OutageMeter(facts);
-    this.#persistence = new PersistenceEvidence(options, this.faults, this.#clients);
+    this.#persistence = new PersistenceEvidence(facts);
     this.#reporter = new AnomalyReporter(facts, this.#anomalies);
     this.#integrity = new IntegrityCheck(options, this.#store, this.#reporter);
     const parts = {
@@ -136,6 +140,10 @@ export class MessageChecker {
     return this.#persistence.of(this.#store.messages.values());
   }
 
+  get faultPeriods(): readonly FaultPeriod[] {
+    return faultPeriodsOf(this.#facts);
+  }
+
   /** The rooms, in the order in which events first mentioned them. */
   get rooms(): ReadonlyMap<RoomId, Readonly<RoomRecord>> {
     return this.#store.rooms;
@@ -149,7 +157,7 @@ export class MessageChecker {
    * Records the next event of the history. A message's `sent` event and a client's `joined` event must come before any
    * other event that refers to them.
    */
-  record(event: HistoryEvent | Causes): void {
+  record(event: HistoryEvent): void {
     this.#nowUs = event.atUs ?? this.#nowUs;
     switch (event.type) {
       case 'delivered':
@@ -183,8 +191,11 @@ export class MessageChecker {
       case 'compared':
         this.#compared(event);
         break;
-      case 'caused':
-        this.#store.caused(event);
+      case 'node-described':
+        this.#clients.descriptions.set(event.node, event);
+        break;
+      case 'server-retired':
+        this.#clients.retiredServersUs.set(event.node, event.atUs);
         break;
       case 'peer':
         this.#clients.peers.add(event.node);
@@ -199,31 +210,43 @@ export class MessageChecker {
         this.#checkOverdue(event);
         break;
       case 'fault':
-        this.faults.start(event);
+        this.#faultStarted(event);
         break;
       case 'recovered':
-        this.faults.end(event);
+        this.disturbances.endFault(event);
         break;
       case 'hold-started':
-        this.faults.holds.start(event);
-        break;
       case 'hold-ended':
-        this.faults.holds.end(event);
+      case 'node-overloaded':
+      case 'final-crash':
+      case 'room-reachable':
+      case 'outside-model':
+      case 'inside-model':
+      case 'first-packet':
+      case 'lost-power':
+        this.disturbances.record(event);
         break;
       case 'contact':
-        this.faults.contacts.add(event);
+        this.disturbances.contacts.add(event);
         break;
       case 'declared-lost':
         this.#declareLost(event);
         break;
       case 'refused':
       case 'exempt':
+      case 'expected':
       case 'stored':
         this.#noted(event);
         break;
       default:
         this.#membershipChanged(event);
     }
+  }
+
+  #faultStarted(event: EventOf<'fault'>): void {
+    this.disturbances.startFault(event, effectsOf(event, this.disturbances));
+    const message = event.message === undefined ? undefined : this.#store.messages.get(event.message);
+    if (message !== undefined) message.hasHandlerError = true;
   }
 
   #membershipChanged(event: MemberEvent): void {
@@ -348,7 +371,7 @@ export class MessageChecker {
     this.#clients.stopped.add(event.node);
     // End the fault of a permanently crashed peer, because the other peers must keep working without it. A fault that
     // never ends would justify every later delay.
-    if (this.#clients.isPeer(event.node)) this.faults.end({ ...event, type: 'recovered', scope: 'client' });
+    if (this.#clients.isPeer(event.node)) this.disturbances.endFault({ ...event, type: 'recovered', scope: 'client' });
     for (const room of rooms)
       changeMembership(room, { ...event, type: 'leaving', room: room.name }, this.#options, undefined);
     // A job stays done if its worker crashes later.
@@ -377,11 +400,12 @@ export class MessageChecker {
   }
 
   /** Records a fact about a message that only matters once the message is missing. */
-  #noted(event: EventOf<'refused' | 'exempt' | 'stored'>): void {
+  #noted(event: EventOf<'refused' | 'exempt' | 'expected' | 'stored'>): void {
     const message = this.#store.messages.get(event.message);
     if (message === undefined) return;
     if (event.type === 'refused') this.#facts.failedSends.refused(message, event);
     else if (event.type === 'exempt') this.#losses.exempt(message, event.node);
+    else if (event.type === 'expected') message.room.receiverOf(event.node)?.expect(message, event.sinceSeq);
     else this.#losses.stored.set(message, event.node);
   }
 
@@ -469,7 +493,7 @@ export class MessageChecker {
     current.lastDeliveryUs = atUs;
     if (isRepeat) return;
     current.gotSinceSending?.push(message);
-    const isRetry = this.faults.findHandlerError(message, node) !== undefined;
+    const isRetry = message.hasHandlerError && handlerErrorsOf(message, node, this.#facts).length > 0;
     if (receiver.showsList) incarnation?.deliveries.add(message, seq);
     else if (incarnation !== undefined && isRetry) this.#order.addUnordered(incarnation, message, seq);
     else if (incarnation !== undefined) this.#order.append(incarnation, message, seq, position);
@@ -529,11 +553,8 @@ export class MessageChecker {
   }
 
   #checkOverdue(event: EventOf<'disconnected'>): void {
-    for (const room of this.#store.roomsOf(event.node)) {
-      const receiver = defined(room.receiverOf(event.node), 'the receiver');
-      const message = this.#losses.nextExpected(room, receiver);
-      if (message !== undefined) this.#checkWait(message, receiver, event);
-    }
+    for (const message of this.queries.nextExpectedAt(event.node))
+      this.#checkWait(message, defined(message.room.receiverOf(event.node), 'the receiver'), event);
   }
 
   #checkWait(message: MessageRecord, receiver: Receiver, { seq, atUs = 0 }: HistoryPosition): void {

@@ -3,11 +3,11 @@
  * checks no guarantee.
  */
 
-import { assert, defined } from '../../base/assert.ts';
+import { assert } from '../../base/assert.ts';
 import type { MessageId, NodeId, RoomId } from '../../contract/index.ts';
 import { setCauses, takeCauses } from './causality.ts';
 import type { Clients } from './clients.ts';
-import type { Causes, EventOf } from './events.ts';
+import type { EventOf } from './events.ts';
 import { ChangeRecord, type MessageCheckerOptions, MessageRecord, RoomRecord } from './records.ts';
 
 export class MessageStore {
@@ -63,22 +63,17 @@ export class MessageStore {
     room.senders.add(node);
     room.unanswered.add(message);
     room.lastSent.set(node, message);
-    const { happensBefore, guarantees } = this.#options;
-    if (previous !== undefined && happensBefore?.(previous.sentSeq, seq) !== false) {
+    if (previous !== undefined && !event.isUnchained) {
       previous.nextOfSender = message;
       message.previousOfSender = previous;
       message.firstOfSender = previous.firstOfSender;
     }
-    if (happensBefore !== undefined || !guarantees.order.includes('causal')) return message;
+    if (!this.#options.guarantees.order.includes('causal')) return message;
     const receiver = room.receiverOf(node);
-    setCauses(message, receiver ? takeCauses(receiver, this.#clients.crashSeqs.get(node) ?? -1) : []);
+    const recorded = receiver ? takeCauses(receiver, this.#clients.crashSeqs.get(node) ?? -1) : [];
+    const further = event.causes?.flatMap((cause) => this.messages.get(cause) ?? []) ?? [];
+    setCauses(message, event.isUnchained ? further : recorded.concat(further));
     return message;
-  }
-
-  caused({ message, causes }: Causes): void {
-    if (!this.#options.guarantees.order.includes('causal')) return;
-    const got = causes.flatMap((id) => this.messages.get(id) ?? []);
-    setCauses(defined(this.messages.get(message), 'a message with causes'), got);
   }
 
   addChange(target: MessageRecord, event: EventOf<'edit' | 'delete'>): void {

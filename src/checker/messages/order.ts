@@ -7,7 +7,8 @@ import { defined } from '../../base/assert.ts';
 import type { NodeId, OrderClaim } from '../../contract/index.ts';
 import type { Anomalies, Anomaly } from './anomalies.ts';
 import { findEffect, mayHaveEffectBy } from './causality.ts';
-import type { Facts } from './exemptions.ts';
+import { findCrash } from './exempt/table.ts';
+import type { Facts } from './facts.ts';
 import { addEdge, assignRank, removeEdges } from './order-graph.ts';
 import {
   type MessageRecord,
@@ -207,7 +208,7 @@ export class OrderCheck {
     const hasPositions = position !== undefined && lastPosition !== undefined;
     const isLower = hasPositions && position <= lastPosition;
     // A restarted server may start its sequence numbers from the beginning again.
-    const descends = isLower && !this.#facts.faults.mayHaveCrashed(defined(last, 'the last delivery').sentSeq);
+    const descends = isLower && !findCrash({ message: defined(last, 'the last delivery'), receivers: [] }, this.#facts);
     return { node, message, seq, last, newest, deliveries, ofSender, effect, descends };
   }
 
@@ -217,8 +218,7 @@ export class OrderCheck {
     if (ofSender !== undefined && ofSender.sentSeq > message.sentSeq)
       inversions.push({ claim: 'per-sender', earlier: ofSender });
     if (effect !== undefined) inversions.push({ claim: 'causal', earlier: effect });
-    const precedesNewest = newest !== undefined && message.committedSeq < newest.sentSeq;
-    if (precedesNewest && this.#facts.happensBefore === undefined)
+    if (newest !== undefined && message.committedSeq < newest.sentSeq)
       inversions.push({ claim: 'real-time', earlier: newest });
     return inversions;
   }

@@ -9,8 +9,9 @@
  */
 import { itemAt, lastOf } from '../../base/lists.ts';
 import type { RoomId } from '../../contract/index.ts';
-import type { Facts } from './exemptions.ts';
-import type { Fault } from './fault-log.ts';
+import type { Disturbance } from './exempt/disturbances.ts';
+import { effects } from './exempt/disturbances.ts';
+import type { Facts } from './facts.ts';
 import { type MessageRecord, never, type Receiver, type RoomRecord } from './records.ts';
 
 export interface Outage {
@@ -53,7 +54,7 @@ export class OutageMeter {
     const listener = this.#listenerOf(room, receiver);
     const sinceUs = listener.lastArrivalUs;
     listener.lastArrivalUs = atUs;
-    if (atUs - sinceUs <= minOutageUs || this.#facts.faults.count === 0) return;
+    if (atUs - sinceUs <= minOutageUs || this.#facts.disturbances.faultCount === 0) return;
     const startUs = Math.max(sinceUs, sentUs, receiver.requestedUs);
     const missed = this.#missedBefore(room, index, receiver, sinceUs, atUs);
     this.#longestEnded = this.#longerOf(this.#longestEnded, missed);
@@ -63,7 +64,7 @@ export class OutageMeter {
   /** Includes the outages that have not ended by `nowUs`. Null if none has lasted more than `minOutageUs`. */
   longest(rooms: Iterable<RoomRecord>, nowUs: number): Outage | null {
     let longest = this.#longestEnded;
-    if (this.#facts.faults.count === 0) return longest;
+    if (this.#facts.disturbances.faultCount === 0) return longest;
     for (const room of rooms) {
       const receivers = this.#isQueue ? room.receivers.slice(0, 1) : room.receivers.filter(isListening);
       for (const receiver of receivers) {
@@ -121,23 +122,23 @@ export class OutageMeter {
    * Returns the faults that can affect the wait, sorted by start. Program exits and TCP retransmissions are left out,
    * because they count as part of the recovery time.
    */
-  #faultsOf({ receiver, messages }: Wait): readonly Fault[] {
-    const { faults } = this.#facts;
+  #faultsOf({ receiver, messages }: Wait): readonly Disturbance[] {
+    const { disturbances } = this.#facts;
     const message = lastOf(messages);
     const receivers = this.#isQueue ? message.room.receivers : [receiver];
     const senders = new Set(messages.flatMap(({ sender }) => sender ?? []));
-    const all = [...faults.on({ message, receivers })];
-    for (const sender of senders) for (const fault of faults.ofClient(sender)) all.push(fault);
+    const all = [...disturbances.on({ message, receivers }, effects.loses)];
+    for (const sender of senders) for (const fault of disturbances.ofClient(sender)) all.push(fault);
     return all
-      .filter(({ name, onlyDelays }) => name !== 'exit' && !onlyDelays)
+      .filter((fault) => fault.name !== 'exit' && fault.effects & effects.loses && fault.assumption !== 'unlogged')
       .map((fault) => this.#endedAtLoss(fault))
       .sort((one, other) => one.startSeq - other.startSeq);
   }
 
   /** A server that is lost permanently never recovers, so the recovery of the others begins with its loss. */
-  #endedAtLoss(fault: Fault): Fault {
+  #endedAtLoss(fault: Disturbance): Disturbance {
     const { node, startUs = 0, endUs = never } = fault;
-    const retiredUs = node === undefined ? undefined : this.#facts.retiredUsOf?.(node);
+    const retiredUs = node === undefined ? undefined : this.#facts.clients.retiredServersUs.get(node);
     return retiredUs === undefined ? fault : { ...fault, endUs: Math.min(endUs, Math.max(startUs, retiredUs)) };
   }
 }
@@ -152,7 +153,7 @@ function isListening({ state, firstArrivalSeq, subscriptions }: Receiver): boole
   return firstArrivalSeq !== never || subscriptions.length > 0;
 }
 
-function longestPartAfterFault(wait: Wait, faults: readonly Fault[]): Pick<Outage, 'startUs' | 'durationUs'> {
+function longestPartAfterFault(wait: Wait, faults: readonly Disturbance[]): Pick<Outage, 'startUs' | 'durationUs'> {
   let longest = { startUs: wait.startUs, durationUs: 0 };
   let startUs = wait.startUs;
   for (const [index, { endUs = never }] of faults.entries()) {

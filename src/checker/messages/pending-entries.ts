@@ -8,8 +8,8 @@
  *
  * The sender may keep its own entry, as a mark of a failed send.
  */
-import type { NodeId } from '../../contract/index.ts';
-import type { Facts } from './exemptions.ts';
+
+import type { Facts } from './facts.ts';
 import type { ListCheck } from './lists.ts';
 import type { LossAccounts } from './losses.ts';
 import { type MessageRecord, nameOfMessage, never, type Receiver, type RoomRecord } from './records.ts';
@@ -22,17 +22,17 @@ export function checkPendingEntries(
   facts: Facts,
 ): void {
   if (stage === 'unfinished') return;
-  const { userOf = (node: NodeId) => node, nameOfNode } = facts;
+  const { clients, disturbances, nameOfNode } = facts;
   for (const [node, list] of lists.allOf(room)) {
     const receiver = room.receiverOf(node);
     if (receiver?.state !== 'member') continue;
-    const mayBeOwn = ({ sender = node }: MessageRecord) => userOf(sender) === userOf(node);
+    const mayBeOwn = ({ sender = node }: MessageRecord) => clients.userOf(sender) === clients.userOf(node);
     for (const entry of list.entries.filter(({ isPending }) => isPending)) {
       const candidates = messagesOf(entry, room, receiver);
       const [message] = candidates;
       if (message === undefined || candidates.some(mayBeOwn)) continue;
       if (stage === 'pending' && message.declaredLostSeq !== never) continue;
-      if (facts.isOutsideModel?.(node, room.name)) {
+      if (disturbances.isOutsideModel(node, room.name)) {
         anomalies.exempt('still-pending', message, 'outside-model');
         continue;
       }

@@ -2,8 +2,8 @@
 import { defined } from '../../base/assert.ts';
 import type { Guarantees, NodeId, RoomId } from '../../contract/index.ts';
 import type { Clients } from './clients.ts';
-import type { Facts } from './exemptions.ts';
-import type { Fault, FaultLog } from './fault-log.ts';
+import type { Disturbance, Disturbances } from './exempt/disturbances.ts';
+import type { Facts } from './facts.ts';
 import type { Persistence } from './findings.ts';
 import { type MessageRecord, never, type Receiver } from './records.ts';
 
@@ -14,21 +14,15 @@ export class PersistenceEvidence {
   /** The rooms that have had a final read. */
   readonly readRooms = new Set<RoomId>();
   readonly #guarantees: Guarantees;
-  readonly #faults: FaultLog;
+  readonly #disturbances: Disturbances;
   readonly #clients: Clients;
-  readonly #storesMessages: Facts['storesMessages'];
   #isTested = false;
   #isTestedAtPeers = false;
 
-  constructor(
-    { guarantees, storesMessages }: Pick<Facts, 'guarantees' | 'storesMessages'>,
-    faults: FaultLog,
-    clients: Clients,
-  ) {
-    this.#storesMessages = storesMessages;
-    this.#clients = clients;
+  constructor({ guarantees, disturbances, clients }: Facts) {
     this.#guarantees = guarantees;
-    this.#faults = faults;
+    this.#disturbances = disturbances;
+    this.#clients = clients;
   }
 
   of(messages: Iterable<MessageRecord>): Persistence {
@@ -51,7 +45,7 @@ export class PersistenceEvidence {
     // If the history has no acknowledgements at all, a delivery counts instead.
     const storedSeq = this.hasAcknowledgements ? message.acknowledgedSeq : message.committedSeq;
     if (this.#isTested || storedSeq > this.#lastCrashSeq) return;
-    for (const crash of this.#faults.crashes) {
+    for (const crash of this.#disturbances.crashes) {
       if (this.#isOfStore(crash) && storedSeq < crash.startSeq && crash.endSeq < seq)
         this.#isTested ||= this.#wasFetchedAfter(crash, message, receiver);
     }
@@ -80,22 +74,22 @@ export class PersistenceEvidence {
   }
 
   #wasDownAt(peer: NodeId, seq: number): boolean {
-    return this.#faults
+    return this.#disturbances
       .ofClient(peer)
       .some(({ name, startSeq, endSeq }) => name === 'crash' && startSeq < seq && seq < endSeq);
   }
 
   /** The crash of a server that stores nothing is no test. */
-  #isOfStore({ node }: Fault): boolean {
-    return node === undefined || this.#storesMessages?.(node) !== false;
+  #isOfStore({ node }: Disturbance): boolean {
+    return node === undefined || !this.#clients.descriptions.get(node)?.isStateless;
   }
 
   get #lastCrashSeq(): number {
-    return this.#faults.crashes.findLast((crash) => this.#isOfStore(crash))?.startSeq ?? -1;
+    return this.#disturbances.crashes.findLast((crash) => this.#isOfStore(crash))?.startSeq ?? -1;
   }
 
   /** Whether the client got the message from a restarted server, and not from an in-flight packet or its own memory. */
-  #wasFetchedAfter(crash: Fault, { sentSeq }: MessageRecord, receiver: Receiver): boolean {
+  #wasFetchedAfter(crash: Disturbance, { sentSeq }: MessageRecord, receiver: Receiver): boolean {
     const { to } = this.#guarantees;
     if (to === 'subscribed') return true;
     const { node, last, deliveries, subscriptions } = receiver;
@@ -104,9 +98,9 @@ export class PersistenceEvidence {
     // A worker holds a job for a while before it reports it. It certainly fetched the job after the crash if it was
     // unreachable from before the send until the crash. It probably did if it has finished another job since the
     // restart.
-    const wasUnreachable = ({ startSeq, endSeq }: Fault) => startSeq < sentSeq && endSeq > crash.startSeq;
+    const wasUnreachable = ({ startSeq, endSeq }: Disturbance) => startSeq < sentSeq && endSeq > crash.startSeq;
     return (
-      this.#faults.ofClient(node).some(wasUnreachable) ||
+      this.#disturbances.ofClient(node).some(wasUnreachable) ||
       (last !== undefined && defined(deliveries.get(last), 'the last delivery') > crash.endSeq)
     );
   }

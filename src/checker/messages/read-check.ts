@@ -8,7 +8,9 @@ import type { Anomalies } from './anomalies.ts';
 import type { AnomalyReporter } from './anomaly-reporter.ts';
 import { type Version, versionWith } from './changes.ts';
 import type { EventOf } from './events.ts';
-import { type Exemption, exemptionByFault, type Facts, mayBeRetried } from './exemptions.ts';
+import { exemptionOfForgetting, mayBeRetried } from './exempt/table.ts';
+import { mayHaveRetries, ReadGaps } from './expected/reads.ts';
+import type { Facts } from './facts.ts';
 import type { HistoryLosses } from './history-losses.ts';
 import type { IntegrityCheck } from './integrity.ts';
 import { LedgerBuilder } from './ledger.ts';
@@ -17,7 +19,6 @@ import { describeCommit, type LossCheck } from './losses.ts';
 import type { MessageStore } from './message-store.ts';
 import type { OrderCheck } from './order.ts';
 import type { PersistenceEvidence } from './persistence.ts';
-import { mayHaveRetries, ReadGaps } from './reads.ts';
 import { commit, type MessageRecord, never, Sequence } from './records.ts';
 import type { VersionCheck } from './versions.ts';
 
@@ -84,7 +85,7 @@ export class ReadCheck {
       if (isFinal) this.#losses.stored.set(message, undefined);
       // Members get no deliveries after the run's final crash of all servers, so they need not have a message that only
       // appears in a read after that crash.
-      if (read.seq < this.#facts.faults.finalCrashSeq) message.wasRead = !message.isProbe;
+      if (read.seq < this.#facts.disturbances.finalCrashSeq) message.wasRead = !message.isProbe;
       // Once a read has returned an applied message, later reads must return it too.
       if (message.appliedSeq !== never) commit(message, read);
       if (sequence.deliveries.has(message)) this.#reporter.reportDuplicate(message, read, read.node);
@@ -99,7 +100,7 @@ export class ReadCheck {
     if (isFinal) this.#historyLosses.add(read, gaps.expected, items);
     for (const message of gaps.missing) {
       if (gaps.expected.has(message)) this.#reportUnread(message, read, gaps);
-      else if (gaps.beforeList.has(message)) this.#anomalies.exempt('not-delivered', message, 'before-list');
+      else if (gaps.beforeList.has(message)) this.#anomalies.exempt('not-delivered', message, 'retention');
       else if (isFinal) this.#anomalies.exempt('lost', message, 'retention');
     }
     if (!isFinal) return;
@@ -152,25 +153,9 @@ export class ReadCheck {
     });
   }
 
-  /**
-   * Finds an exemption for a message that a read is missing: a clock step made it expire early, or the system does not
-   * claim persistence and a server on the message's route has restarted since the send.
-   */
-  #exemptionOfUnread(message: MessageRecord, read: EventOf<'read'>): Exemption | undefined {
-    const { guarantees, listsAllFaults } = this.#facts;
-    const step = this.#facts.faults.findEarlyExpiry({ message, receivers: [] }, read);
-    if (step !== undefined) return { reason: 'clock-step', fault: step };
-    if (guarantees.persisted) return undefined;
-    const faults = this.#facts.faults.on({ message, receivers: [] });
-    const crashes = faults.filter(({ scope, endSeq }) => scope === 'crash' && endSeq > message.sentSeq);
-    const crash = crashes.find(({ isSpontaneous }) => !isSpontaneous) ?? crashes[0];
-    if (crash !== undefined) return exemptionByFault('not-persisted', crash, message);
-    return listsAllFaults ? undefined : { reason: 'faults-unknown' };
-  }
-
   #reportUnread(message: MessageRecord, read: EventOf<'read'>, gaps: ReadGaps): void {
     const commit = describeCommit(message, this.#facts);
-    const exemption = this.#exemptionOfUnread(message, read);
+    const exemption = exemptionOfForgetting({ message, receivers: [], position: read }, this.#facts);
     if (exemption !== undefined) {
       this.#anomalies.exempt('lost', message, exemption.reason);
       if (read.extent === 'final') this.ledger.addExempted(message, read.node, exemption);
@@ -207,7 +192,7 @@ export class ReadCheck {
       );
       return;
     }
-    const isAfterFinalCrash = read.seq > this.#facts.faults.finalCrashSeq;
+    const isAfterFinalCrash = read.seq > this.#facts.disturbances.finalCrashSeq;
     const when = isAfterFinalCrash ? ' after the final crash of all servers' : '';
     const reader = nameOfNode(read.node);
     const lack = read.isReplay

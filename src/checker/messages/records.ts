@@ -15,65 +15,34 @@ export const never = Number.POSITIVE_INFINITY;
 /** The rank of a message before its first delivery. A small integer, so that V8 does not box the field. */
 export const unranked = -(2 ** 30);
 
-export interface MessageCheckerOptions {
+/**
+ * What the latency limit applies to:
+ * - `none`: to no delivery.
+ * - `from-send`: to the time from the send, unless a fault delays the message.
+ * - `while-reachable`: to the time from the send, or from the end of an outage that a `room-reachable` event reports.
+ * - `from-commit`: like `while-reachable`, but from the commit, or from the receiver's previous delivery.
+ */
+export const deadlineRules = ['none', 'from-send', 'while-reachable', 'from-commit'] as const;
+
+/** What the system claims. An exported history has all of this in its first line. */
+export interface Claims {
   readonly guarantees: Guarantees;
   /** Whether the model is crash-stop: no server returns from a crash. */
   readonly isCrashStop?: boolean;
-  /** Whether the clocks have a skew or a drift. That is a fault of the whole run, and no event reports it. */
-  readonly hasWrongClocks?: boolean;
   /**
    * How long a delivery may take. Under `to: connected`, clients that stay subscribed this long must get the message.
    */
   readonly latencyLimitUs: number;
-  /** Whether a delivery after the latency limit is a violation. */
-  readonly checksLatency: boolean;
-  /**
-   * `heal.within`: a message must arrive within this time, counted from the last fault on its route or the last
-   * progress of the backlog ahead of it.
-   */
+  readonly deadline: (typeof deadlineRules)[number];
+  /** `heal.within`. */
   readonly recoveryLimitUs: number;
-  /** Whether a member always tries to be subscribed, as in a simulated run. A real user may close the app. */
+  /** Whether a member always tries to be subscribed. A real user may close the app. */
   readonly clientsResubscribe?: boolean;
-  /**
-   * Returns since when the client has been connected to a working quorum of the room's replicas, or `never` if it is
-   * not. If this function is given, only a lack of that connection exempts a delay. If not, any fault on the message's
-   * route does.
-   */
-  readonly reachableSinceUs?: ((node: NodeId, room: RoomId) => number) | undefined;
-  /** Whether the scenario states the latency limit, and its nodes have capacities at which a message may queue. */
-  readonly countsQueueing?: boolean;
-  /** The last time at which a node had been at its capacity for longer than a deadline. */
-  readonly lastOverloadUs?: (() => number) | undefined;
-  /** Whether a node has been at its stated capacity for a second without a break, at some time from `fromUs` on. */
-  readonly wasAtCapacitySince?: ((fromUs: number) => boolean) | undefined;
-  /** Whether the client or the room depends on nodes that have suffered more faults than the fault model allows. */
-  readonly isOutsideModel?: ((node: NodeId, room: RoomId) => boolean) | undefined;
-  /**
-   * Whether the history records every fault. If not, the checker cannot judge a loss that an unrecorded fault could
-   * explain.
-   */
-  readonly listsAllFaults: boolean;
-  /** Whether any violation decides the verdict, as in a recorded log. The checker then need not count them all. */
-  readonly hasNoWaivers?: boolean;
-  /** For histories without a common clock: whether the first event surely happened before the second. */
-  readonly happensBefore?: ((seq: number, other: number) => boolean) | undefined;
-  /** The time of the latest packet from or to the node. Not available for a recorded log. */
-  readonly lastTrafficUs?: ((node: NodeId) => number | undefined) | undefined;
-  /**
-   * The servers that a server depends on, including itself. Not available for a recorded log, where a server is assumed
-   * to depend on every server that it reaches.
-   */
-  readonly dependenciesOf?: ((server: NodeId) => ReadonlySet<NodeId>) | undefined;
-  /** Whether the server lost power while it was down. Not available for a recorded log. */
-  readonly lostPower?: ((node: NodeId, downtime: Interval) => boolean) | undefined;
-  /** The time at which the server was lost permanently, if it was. Not available for a recorded log. */
-  readonly retiredUsOf?: ((server: NodeId) => number | undefined) | undefined;
-  /** False for a server that is known to keep no messages, such as a gateway in front of replicas. */
-  readonly storesMessages?: ((server: NodeId) => boolean) | undefined;
-  /** Maps a virtual user to the client node whose process runs it. By default, each client has its own process. */
-  readonly machineOf?: ((node: NodeId) => NodeId) | undefined;
-  /** Maps each device of a user to the same value. By default, each client is a user of its own. */
-  readonly userOf?: ((node: NodeId) => NodeId | undefined) | undefined;
+  /** Whether each sender must learn the outcome of its messages. */
+  readonly sendersNeedOutcomes: boolean;
+}
+
+export interface MessageCheckerOptions extends Claims {
   /** Called for each first delivery to a member, except for probe messages and old messages that a new member loads. */
   readonly onLatency?: ((latencyUs: number, sentUs: number) => void) | undefined;
   /** Set to false to turn off the run-length encoding of deliveries. The findings are the same. Default: true. */
@@ -111,6 +80,8 @@ export class MessageRecord {
    * Whether the sender has given up on the request. It may then take effect at any later time, like Jepsen's `info`.
    */
   wasUnknown = false;
+  /** Whether the handler of some client has failed for it. */
+  hasHandlerError = false;
   /** Whether the message is part of a load, or has a size that the scenario does not state. */
   mayBeRefused = false;
   /** The event at which the message was first acknowledged or delivered. */
@@ -192,6 +163,21 @@ export function commit(message: MessageRecord, { seq, atUs }: HistoryPosition): 
   if (message.committedSeq !== never) return;
   message.committedSeq = seq;
   message.committedUs = atUs;
+}
+
+/** Returns the message's deletion request, unless there is none or it was rejected. */
+export function deletionOf({ changes }: MessageRecord): ChangeRecord | undefined {
+  return changes.find(({ kind, outcome }) => kind === 'delete' && outcome !== 'rejected');
+}
+
+/** Whether nothing shows that the system ever had the message: it was not acknowledged, delivered, applied or read. */
+export function isUnacknowledged({ committedSeq, appliedSeq, wasRead }: MessageRecord): boolean {
+  return committedSeq === never && appliedSeq === never && !wasRead;
+}
+
+/** Whether the sender has reported the outcome as unknown, and nothing shows that the system has the message. */
+export function isGivenUp(message: MessageRecord): boolean {
+  return isUnacknowledged(message) && message.wasUnknown;
 }
 
 const none: readonly never[] = [];
@@ -276,6 +262,8 @@ export class Receiver extends Sequence {
    */
   showsList: boolean;
   subscriptions: readonly SubscriptionPeriod[] = none;
+  /** The messages with an `expected` event, each with its `sinceSeq`. */
+  expectedSeqs: Map<MessageRecord, number> | undefined;
 
   constructor(node: NodeId, deliveries: Deliveries<MessageRecord>, previous: Receiver | undefined) {
     super(node, deliveries);
@@ -296,9 +284,20 @@ export class Receiver extends Sequence {
    * Whether one subscription spans both events. A client that reports no subscriptions counts as subscribed from its
    * first delivery on.
    */
-  wasSubscribed(fromSeq: number, untilSeq: number): boolean {
+  wasSubscribed(fromSeq: number, untilSeq = fromSeq): boolean {
     if (this.subscriptions.length === 0) return this.firstArrivalSeq < fromSeq;
     return (this.subscriptionBefore(fromSeq)?.endSeq ?? -1) >= untilSeq;
+  }
+
+  expect(message: MessageRecord, sinceSeq: number): void {
+    if (this.state !== 'member') return;
+    this.expectedSeqs ??= new Map();
+    this.expectedSeqs.set(message, sinceSeq);
+  }
+
+  /** The event at which the client must be a subscribed member in order to expect the message. */
+  expectedFrom(message: MessageRecord): number {
+    return this.expectedSeqs?.get(message) ?? message.sentSeq;
   }
 
   /** The latest subscription that started before this event. */

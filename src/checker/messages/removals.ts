@@ -7,7 +7,8 @@ import type { MessageId } from '../../contract/index.ts';
 import type { Anomalies } from './anomalies.ts';
 import { isChange, nameOfVersion, type Version } from './changes.ts';
 import type { EventOf, HistoryPosition } from './events.ts';
-import type { Facts } from './exemptions.ts';
+import { exemptionOfForgetting } from './exempt/table.ts';
+import type { Facts } from './facts.ts';
 import { nameOfMessage, never, type Receiver } from './records.ts';
 
 interface Removal {
@@ -34,10 +35,9 @@ export class RemovalCheck {
     return [...this.#byReceiver.values()].some(({ acknowledgedSeq }) => acknowledgedSeq !== never);
   }
 
-  /** Records a removal request. It is only checked with a common clock, which shows what was sent after the removal. */
   request(receiver: Receiver | undefined, { change: id, seq }: EventOf<'removing'>): void {
     const removal = this.#byId.getOrInsertComputed(id, () => ({ id, requestedSeq: seq, acknowledgedSeq: never }));
-    if (receiver?.state !== 'member' || this.#facts.happensBefore !== undefined) return;
+    if (receiver?.state !== 'member') return;
     this.#byReceiver.set(receiver, removal);
     const isSubscribed = receiver.subscriptions.at(-1)?.endSeq === never;
     if (!isSubscribed && !receiver.hasDeliveredSinceBoot) this.#loggingIn.add(receiver);
@@ -54,19 +54,19 @@ export class RemovalCheck {
    * ignored, because its client may display them without a server's help.
    */
   check(version: Version, receiver: Receiver, { seq }: HistoryPosition): void {
-    const { guarantees, faults, nameOfNode } = this.#facts;
+    const { nameOfNode } = this.#facts;
     const { node } = receiver;
     const removal = this.#byReceiver.get(receiver);
     if (removal === undefined || version.sentSeq < removal.acknowledgedSeq || version.sender === node) return;
     const message = isChange(version) ? version.target : version;
     // A message that disappears does not prove that the deletion leaked: a removed member's app may discard messages.
     if (isChange(version) && version.kind === 'delete') return;
-    if (this.#loggingIn.has(receiver)) {
-      this.#anomalies.exempt('unexpected', message, 'logging-in');
-      return;
-    }
-    if (!guarantees.persisted && faults.mayHaveCrashed(removal.requestedSeq)) {
-      this.#anomalies.exempt('unexpected', message, 'not-persisted');
+    const forgetting = { message, receivers: [receiver], fromSeq: removal.requestedSeq };
+    const reason = this.#loggingIn.has(receiver)
+      ? 'logging-in'
+      : exemptionOfForgetting(forgetting, this.#facts)?.reason;
+    if (reason !== undefined) {
+      this.#anomalies.exempt('unexpected', message, reason);
       return;
     }
     const room = message.room.name;

@@ -10,10 +10,9 @@
  */
 
 import { defined } from '../../base/assert.ts';
-import { itemAt, lastOf, partitionPoint } from '../../base/lists.ts';
-import type { NodeId } from '../../contract/index.ts';
+import { itemAt, lastOf } from '../../base/lists.ts';
 import type { Anomaly } from './anomalies.ts';
-import type { Facts } from './exemptions.ts';
+import type { Facts } from './facts.ts';
 import {
   type MessageCheckerOptions,
   type MessageRecord,
@@ -65,9 +64,9 @@ export function findHiddenGap(room: RoomRecord, isFinished: boolean, options: Fa
   };
   const members = room.receivers
     .filter(hasUnbrokenSequence)
-    .filter(({ node }) => !options.faults.hasHandlerError(node))
+    .filter(({ node }) => !options.disturbances.handlerErrors.some((error) => error.node === node))
     .filter(({ node }) => options.guarantees.uniform || !options.clients.isStopped(node))
-    .filter(({ node }) => !options.isOutsideModel?.(node, room.name))
+    .filter(({ node }) => !options.disturbances.isOutsideModel(node, room.name))
     .map((receiver) => ({ receiver, got: committedOf(receiver) }))
     .filter(({ got }) => got.length > 0);
   if (members.every(({ got }) => got.length === committed.length)) return undefined;
@@ -132,31 +131,18 @@ function constraintsOf(
   room: RoomRecord,
   members: readonly Member[],
   isFinished: boolean,
-  { happensBefore, guarantees: { order } }: MessageCheckerOptions,
+  { guarantees: { order } }: MessageCheckerOptions,
 ): Constraints {
-  const keepsRealTime = happensBefore === undefined && order.includes('real-time');
+  const keepsRealTime = order.includes('real-time');
   const ends = Float64Array.from(room.messages, ({ committedSeq }) =>
     keepsRealTime ? committedSeq : Number.MAX_VALUE,
   );
   const last = new Set<MessageRecord>();
-  const afterJoins = new Map<MessageRecord, MessageRecord[]>();
-  const bySender = new Map<NodeId | undefined, MessageRecord[]>();
-  for (const message of room.messages)
-    if (isCommitted(message)) bySender.getOrInsertComputed(message.sender, () => []).push(message);
   for (const { receiver, got } of members) {
-    const { node, joinedSeq, state } = receiver;
+    const { joinedSeq, state } = receiver;
     const first = itemAt(got, 0);
     if (isFinished && state === 'member') last.add(lastOf(got));
-    // `joinedSeq` is negative for a member that joined before the history begins.
-    if (happensBefore === undefined || joinedSeq < 0) {
-      ends[first.index] = Math.min(itemAt(ends, first.index), joinedSeq);
-      continue;
-    }
-    const own = bySender.get(node) ?? [];
-    const firstSent = own[partitionPoint(own, ({ sentSeq }) => sentSeq < joinedSeq)];
-    if (firstSent === undefined || firstSent === first) continue;
-    if (!happensBefore(joinedSeq, firstSent.sentSeq)) continue;
-    afterJoins.getOrInsertComputed(firstSent, () => []).push(first);
+    ends[first.index] = Math.min(itemAt(ends, first.index), joinedSeq);
   }
   // For each message index: the same sender's latest earlier message that is acknowledged or delivered, and did not
   // time out.
@@ -169,7 +155,7 @@ function constraintsOf(
   return {
     startOf: (message) => (last.has(message) ? never : message.sentSeq),
     endOf: ({ index }) => itemAt(ends, index),
-    predecessorsOf: (message) => (afterJoins.get(message) ?? []).concat(ofSender[message.index] ?? []),
+    predecessorsOf: ({ index }) => [ofSender[index] ?? []].flat(),
   };
 }
 

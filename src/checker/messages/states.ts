@@ -3,10 +3,10 @@
  */
 
 import { shorten } from '../../base/cut.ts';
-import { allowsMissedMessages } from '../../contract/index.ts';
 import type { Anomalies } from './anomalies.ts';
 import type { EventOf } from './events.ts';
-import type { Facts } from './exemptions.ts';
+import { exemptionOfDivergence } from './exempt/table.ts';
+import type { Facts } from './facts.ts';
 
 /** Findings need a message id, so those about `state` use this dummy message. */
 const subject = { id: 'state', isProbe: false };
@@ -40,24 +40,18 @@ function isContainer(value: unknown): value is Readonly<Record<string, unknown>>
   return typeof value === 'object' && value !== null;
 }
 
-/**
- * Reports two devices with different states. Any lost message can cause a difference, so it is tolerated if the
- * guarantees allow losses and a fault has happened.
- */
 export function checkStates(
   { node, peer, room, seq }: EventOf<'compared'>,
   difference: Difference | undefined,
-  { guarantees, faults, listsAllFaults, nameOfNode }: Facts,
+  facts: Facts,
   anomalies: Anomalies,
 ): void {
   if (difference === undefined) return;
-  const unrelated = faults.unrelatedTo(node);
-  const hasCrashed = faults.crashes.some(
-    (crash) => crash.startSeq < faults.finalCrashSeq && !unrelated.includes(crash),
-  );
-  if (!guarantees.persisted && (hasCrashed || !listsAllFaults)) anomalies.exempt('diverged', subject, 'not-persisted');
-  else if (allowsMissedMessages(guarantees) && (faults.count > unrelated.length || !listsAllFaults))
-    anomalies.exempt('diverged', subject, guarantees.to === 'connected' ? 'not-connected' : 'at-most-once');
+  const { nameOfNode, store } = facts;
+  const { messages, receivers } = store.room(room);
+  const [message] = messages;
+  const exemption = message && exemptionOfDivergence({ message, receivers }, facts);
+  if (exemption !== undefined) anomalies.exempt('diverged', subject, exemption.reason);
   else {
     const { path, one, other } = difference;
     const own = `in the room ${room}, ${path} is ${quote(one)} at ${nameOfNode(node)}`;

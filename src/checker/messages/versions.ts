@@ -11,7 +11,6 @@
 import type { NodeId } from '../../contract/index.ts';
 import type { Anomalies, Anomaly } from './anomalies.ts';
 import {
-  deletionOf,
   hasNoPlace,
   isChange,
   isDeletion,
@@ -24,17 +23,23 @@ import {
   versionNumberOf,
 } from './changes.ts';
 import type { EventOf, HistoryPosition } from './events.ts';
-import {
-  type Exemption,
-  exemptionByFault,
-  exemptionOf,
-  type Facts,
-  isUnacknowledged,
-  type Strictness,
-} from './exemptions.ts';
+import { exemptionOfForgetting } from './exempt/table.ts';
+import { isOverdue } from './expected/deadlines.ts';
+import type { Facts, Strictness } from './facts.ts';
 import type { ListCheck } from './lists.ts';
 import type { LossAccounts } from './losses.ts';
-import { commit, type MessageRecord, nameOfMessage, never, type Receiver, type RoomRecord } from './records.ts';
+import { judgeMiss } from './questions.ts';
+import type { Exemption } from './reasons.ts';
+import {
+  commit,
+  deletionOf,
+  isUnacknowledged,
+  type MessageRecord,
+  nameOfMessage,
+  never,
+  type Receiver,
+  type RoomRecord,
+} from './records.ts';
 import type { VisibleList } from './visible-list.ts';
 
 /** Tracks which version of one edited or deleted message a client displays, since the client's last restart. */
@@ -116,7 +121,7 @@ export class VersionCheck {
   read(version: Version, read: EventOf<'read'>): boolean {
     const { node, seq, startedSeq } = read;
     const message = messageOf(version);
-    const followsFinalCrash = seq > this.#facts.faults.finalCrashSeq;
+    const followsFinalCrash = seq > this.#facts.disturbances.finalCrashSeq;
     if (!mayBeLast(version, this.#facts, startedSeq)) {
       const last = lastSettledOf(message, this.#facts, startedSeq);
       if (version.outcome === 'rejected')
@@ -157,7 +162,7 @@ export class VersionCheck {
     for (const message of room.changed) {
       if (stage === 'pending' && message.declaredLostSeq !== never) continue;
       const sightings = devices.flatMap(({ receiver, sightingOf }) => {
-        const version = isUnacknowledged({ message }) ? undefined : sightingOf(message);
+        const version = isUnacknowledged(message) ? undefined : sightingOf(message);
         return version === undefined ? [] : { receiver, node: receiver.node, version };
       });
       ledger.add('notExpected', room.receivers.length - sightings.length);
@@ -179,7 +184,7 @@ export class VersionCheck {
     }
     // If the client shows a newer version than expected, the guarantees may have allowed the system to lose that
     // version.
-    const mayBeLost = versionNumberOf(version) > versionNumberOf(expected) && !isUnacknowledged({ message: version });
+    const mayBeLost = versionNumberOf(version) > versionNumberOf(expected) && !isUnacknowledged(version);
     const exemption =
       this.#exemptionOf(this.#asProvenBy(reference, stage), receiver, stage) ??
       (mayBeLost ? this.#exemptionOf(version, receiver, stage) : undefined) ??
@@ -204,7 +209,7 @@ export class VersionCheck {
     const { version } = reference;
     const message = messageOf(version);
     const observer = 'node' in reference ? message.room.receiverOf(reference.node) : undefined;
-    const isUnproven = isDeletion(version) && isUnacknowledged({ message: version });
+    const isUnproven = isDeletion(version) && isUnacknowledged(version);
     if (!isUnproven || observer === undefined || observer.node === message.sender) return version;
     const mayLackMessage = this.#exemptionOf(message, observer, stage) !== undefined;
     return mayLackMessage ? version : { ...version, committedSeq: version.sentSeq };
@@ -219,17 +224,13 @@ export class VersionCheck {
    * 3. c1 deletes m1. The server acknowledges that, but sends no update to c2.
    */
   #exemptionOfSystem(shown: Version, expected: Version): Exemption | undefined {
-    const { guarantees, faults } = this.#facts;
     const message = messageOf(shown);
     if (shown.outcome === 'rejected') return undefined;
     if (message.hasDuplicates) return { reason: 'at-least-once' };
     const isAhead = versionNumberOf(shown) > versionNumberOf(expected);
-    if (guarantees.persisted || !(isAhead || isDeletion(expected))) return undefined;
-    const untilSeq = isAhead ? never : expected.acknowledgedSeq;
-    const crash = faults
-      .on({ message, receivers: [] })
-      .find(({ scope, startSeq, endSeq }) => scope === 'crash' && endSeq > message.sentSeq && startSeq < untilSeq);
-    return crash && exemptionByFault('not-persisted', crash, message);
+    if (!isAhead && !isDeletion(expected)) return undefined;
+    const beforeSeq = isAhead ? never : expected.acknowledgedSeq;
+    return exemptionOfForgetting({ message, receivers: [], beforeSeq }, this.#facts);
   }
 
   /**
@@ -301,9 +302,6 @@ export class VersionCheck {
 
   #checkNotOlder(floor: Version, version: Version, { node, room, seq }: EventOf<'listed'>): void {
     const message = messageOf(version);
-    // Without a common clock, it is unknown whether the edit or deletion had been acknowledged by the time of this
-    // event.
-    if (this.#facts.happensBefore !== undefined) return;
     if (version === floor || !isChange(floor) || !isSettled(floor, this.#facts)) return;
     const isBehind = isDeletion(floor) || versionNumberOf(version) < versionNumberOf(floor);
     const mayComeLate = hasNoPlace(version, this.#facts) && !(isDeletion(floor) && isChange(version));
@@ -331,13 +329,12 @@ export class VersionCheck {
    * the change, but the system must recover from each fault in time.
    */
   #checkWait({ shown, sinceUs = 0 }: View, receiver: Receiver | undefined, { seq, atUs }: HistoryPosition): void {
-    const { faults, listsAllFaults } = this.#facts;
-    if (shown === undefined || receiver?.state !== 'member' || !listsAllFaults) return;
+    if (shown === undefined || receiver?.state !== 'member') return;
     const message = messageOf(shown);
     const next = message.changes.slice(versionNumberOf(shown)).find((change) => isSettled(change, this.#facts));
     if (next === undefined || mayBeLast(shown, this.#facts) || this.#wasAwayFor(message, receiver)) return;
     const dueUs = Math.max(sinceUs, next.outcomeUs ?? 0, receiver.requestedUs);
-    if (!faults.isOverdue({ message: next, receivers: [receiver] }, dueUs, atUs)) return;
+    if (!isOverdue({ message: next, receivers: [receiver] }, { startUs: dueUs, endUs: atUs }, this.#facts)) return;
     if (this.#exemptionOf(next, receiver, 'pending', seq) !== undefined) return;
     const divergence = this.#divergence({ node: receiver.node, version: shown }, next, undefined, seq);
     const describe = () => ({ ...divergence.describe(), notes: ['that lasted longer than heal.within'] });
@@ -345,8 +342,7 @@ export class VersionCheck {
   }
 
   #exemptionOf(version: Version, receiver: Receiver, stage: Strictness, skippedSeq = never): Exemption | undefined {
-    const miss = { message: version, receivers: [receiver], laterMessage: undefined, isExempt: false };
-    return exemptionOf({ ...miss, skippedSeq, stage }, this.#facts);
+    return judgeMiss({ message: version, receivers: [receiver], skippedSeq, stage }, this.#facts);
   }
 
   /**

@@ -49,7 +49,7 @@ export function custodyOf(subject: MessageSubject, nodes: readonly NodeId[]): re
   const isUnwritten = hasAllWrites && diskWritesOf(graph, path.id).every((index) => index >= endIndex);
   // A write that is in flight at a power loss has no entry of its own.
   const isInLostData = graph.entries.some((entry) => entry.what === 'data-loss' && loses(entry.detail, path.id));
-  const isAboutStorage = finding.property === 'persisted' || finding.kind === 'not-durable' || needsFile(subject);
+  const isAboutStorage = finding.property === 'persisted' || needsFile(subject);
   const absence = { node: '', text: `No write to a file had the id ${path.id}.`, isNotable: true };
   return isUnwritten && !isInLostData && isAboutStorage ? [...lines, absence] : lines;
 }

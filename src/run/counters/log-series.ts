@@ -13,7 +13,7 @@ export function seriesOfLog(recording: Recording, options: CheckOptions): RunSer
   const sinceStart = (atUs: number) => Math.max(0, atUs - startUs);
   const latencies = new DeliveryLatencies(null);
   const checker = checkerOf(recording, options, (latencyUs, sentUs) => latencies.add(sinceStart(sentUs), latencyUs));
-  const faults = checker.faults.periods().map((period) => ({
+  const faults = checker.faultPeriods.map((period) => ({
     ...period,
     startUs: sinceStart(period.startUs),
     endUs: period.endUs === null ? null : sinceStart(period.endUs),

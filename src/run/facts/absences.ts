@@ -24,7 +24,7 @@ export function absenceBoundsOf(
 ): Pick<Bounds, 'offlineUs' | 'missedMessages'> {
   const absences: Absence[] = [];
   for (const node of clients) {
-    for (const { name, startSeq, endSeq, startUs = 0, endUs } of messages.faults.ofClient(node)) {
+    for (const { name, startSeq, endSeq, startUs = 0, endUs } of messages.disturbances.ofClient(node)) {
       if (endUs !== undefined && absenceNames.includes(name))
         absences.push({ node, name, startSeq, endSeq, lengthUs: endUs - startUs });
     }

@@ -44,6 +44,6 @@ export function isAtFreshClient({ nodes }: Violation, { simulator }: Execution):
  * expired, and was not caused by the crash.
  */
 function membersEndUs({ checker, simulator }: Execution): number {
-  const { finalCrashSeq } = checker.messages.faults;
+  const { finalCrashSeq } = checker.messages.disturbances;
   return finalCrashSeq === never ? simulator.nowUs : checker.history.eventTimes.of(finalCrashSeq).atUs;
 }

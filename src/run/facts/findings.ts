@@ -106,7 +106,7 @@ function identifierOf(execution: Execution) {
 }
 
 function exitsOf({ diagnosis, checker }: Execution, which: 'fatal' | 'allowed'): readonly Violation[] {
-  const exits = diagnosis.judgeExits((program, atUs) => checker.messages.faults.allowsExit(program, atUs));
+  const exits = diagnosis.judgeExits((program, atUs) => checker.allowsExit(program, atUs));
   return exits[which].map(({ origin, ...exit }) => ({
     ...exit,
     ...checker.identifyFailure(exit.check, itemAt(exit.nodes, 0), origin),

@@ -11,8 +11,8 @@ import {
 import { type Finding, type Judgement, judgeLog } from '../../judge/index.ts';
 import { Doubts } from './doubts.ts';
 import { hasReachedOthers } from './echoes.ts';
-import { beforeLog, eventsOf } from './events.ts';
 import { type EvidenceLine, evidenceLine, findEvidence } from './evidence.ts';
+import { historyOf } from './filling.ts';
 import { findNotChecked, type SkippedCheck, type WeakenedProperty } from './not-checked.ts';
 import type { Recording } from './recording.ts';
 import { findRemedy } from './remedies.ts';
@@ -139,10 +139,16 @@ function settingsOf({ files, options: logged }: Recording, options: CheckOptions
     ...(isUnfinished ? ['the recording is unfinished'] : []),
     ...files.flatMap(({ name, cutOffLine }) => (cutOffLine === undefined ? [] : `${name}:${cutOffLine} is cut off`)),
   ];
+  // The `room-reachable` lines of an export are there only for the deliveries that have missed its own deadline.
+  const loggedRule = options.latencyMs === undefined ? logged?.deadline : undefined;
+  const deadline = loggedRule ?? (latencyMs === undefined ? 'none' : 'from-send');
   return {
     guarantees: completeGuarantees(mergeGuarantees(logged, options.guarantees)),
     isCrashStop: logged?.crashStop ?? false,
-    checksLatency: latencyMs !== undefined,
+    clientsResubscribe: logged?.resubscribe ?? false,
+    sendersNeedOutcomes: isComplete && files.length === 1,
+    deadline,
+    checksLatency: deadline !== 'none',
     latencyLimitUs: Math.round((latencyMs ?? defaultLatencyMs) * 1_000),
     recoveryLimitUs: Math.round(healWithinMs * 1_000),
     isComplete,
@@ -165,13 +171,11 @@ export function checkerOf(
   const checker = new MessageChecker({
     ...settings,
     onLatency,
-    timeOf: (seq) => (isOneFile ? recording.timeUsOf(seq) : undefined),
-    listsAllFaults: settings.isComplete && isOneFile,
-    hasNoWaivers: true,
-    happensBefore: isOneFile ? undefined : (seq, other) => seq === beforeLog || recording.isBefore(seq, other),
+    // A send that shares its time with other lines has a number just below theirs.
+    timeOf: (seq) => (isOneFile ? recording.timeUsOf(Math.ceil(seq)) : undefined),
     nameOfNode: (node) => recording.nodes.textOf(node),
   });
-  for (const event of eventsOf(recording, settings)) checker.record(event);
+  for (const event of historyOf(recording, settings)) checker.record(event);
   return checker;
 }
 
@@ -186,7 +190,7 @@ function mergeGuarantees(logged: StatedGuarantees = {}, options: StatedGuarantee
 }
 
 function withEvidence(recording: Recording, finding: Violation, isComplete: boolean): Finding & LogEvidence {
-  const event = Math.min(finding.event, recording.length);
+  const event = Math.min(Math.ceil(finding.event), recording.length);
   return {
     ...finding,
     event,

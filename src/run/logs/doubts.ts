@@ -7,7 +7,9 @@ import {
   type ExemptedCount,
   type Exemption,
   type ExemptionReason,
+  effects,
   exemptions,
+  isVoid,
   type MessageChecker,
   type MessageFindings,
   type MessageRecord,
@@ -17,23 +19,21 @@ import {
 } from '../../checker/index.ts';
 import { allowsMissedMessages, type Guarantees, type MessageId, type NodeId } from '../../contract/index.ts';
 import type { Doubt, DoubtCause } from '../../judge/index.ts';
-import { findLoneSenders } from './echoes.ts';
+import { findDeafSenders, findLoneSenders } from './echoes.ts';
 import { LogEnds, type LogLimits } from './ends.ts';
 import { defaultRoom } from './line.ts';
 import type { Recording } from './recording.ts';
-import { deliveriesOfNode, findUnplaced } from './unplaced.ts';
+import { deliveriesOfNode, findTied, findUnplaced } from './unplaced.ts';
 
 interface Settings extends LogLimits {
   readonly guarantees: Guarantees;
   readonly isComplete: boolean;
+  readonly clientsResubscribe: boolean;
   /** Messages are in flight when the log begins. */
   readonly isUnfinished: boolean;
   /** No message is in flight when the log ends. */
   readonly isFinished: boolean;
 }
-
-/** The checker tolerates a differing `state` or a leak after a removal for these reasons if the log may omit faults. */
-const reasonsOfFaults: readonly ExemptionReason[] = ['not-persisted', 'not-connected', 'at-most-once'];
 
 export class Doubts {
   /** The messages that somebody still lacks at the end of an unfinished log, and that are no doubt. */
@@ -66,11 +66,11 @@ export class Doubts {
     this.#peers = new Set(recording.seqsOf(['peer']).map((seq) => recording.nodeOf(seq)));
   }
 
-  /** Judges a missing delivery that the checker has exempted. */
-  addMiss(miss: Miss, exemption: Exemption): void {
+  /** Judges a missing delivery that the checker has exempted. Without an exemption, its room has no known member. */
+  addMiss(miss: Miss, exemption: Exemption | undefined): void {
     const { message, receivers } = miss;
-    this.#missed.getOrInsertComputed(exemption.reason, () => new Set()).add(message.id);
-    const cause = this.#causeOf(miss, exemption);
+    if (exemption !== undefined) this.#missed.getOrInsertComputed(exemption.reason, () => new Set()).add(message.id);
+    const cause = exemption === undefined ? 'no-receiver' : this.#causeOf(miss, exemption);
     if (cause === undefined) return;
     if (!this.#settings.isFinished && this.#ends.isInFlight(miss)) this.inFlight.add(message.id);
     else this.#add(cause, message.id, () => this.#describeLack(message, receivers[0]?.node));
@@ -79,13 +79,13 @@ export class Doubts {
   /** Returns all doubts. Call this once, after the checker has passed each missing delivery to `addMiss`. */
   close(findings: MessageFindings): readonly Doubt[] {
     const { isUnfinished, checksLatency } = this.#settings;
-    const unsent = [...this.#checker.messages.values()].filter(({ sentSeq }) => sentSeq < 0);
+    const unsent = [...this.#checker.messages.values()].filter(({ sender }) => sender === undefined);
     const older = isUnfinished && unsent.length > 0 ? this.#ends.findOlderMessages() : new Set<number>();
     const isOlder = ({ id }: MessageRecord) => older.has(this.#recording.messages.numberOf(id));
     for (const exempted of findings.counts.exempted) this.#addOtherAnomalies(exempted, findings);
     this.#addUnsent(unsent.filter((message) => !isOlder(message)));
     this.#addUnplaced();
-    this.#addLoneSenders();
+    this.#addUnknownMembers();
     if (checksLatency) this.#addUncheckedDeadlines(unsent.length > 0, isOlder);
     return Array.from(this.#byCause, ([cause, { observation, ids }]) => ({
       cause,
@@ -94,20 +94,36 @@ export class Doubts {
     }));
   }
 
-  #causeOf(miss: Miss, { reason, fault }: Exemption): DoubtCause | undefined {
+  #causeOf(miss: Miss, { reason, disturbance, fromSeq }: Exemption): DoubtCause | undefined {
     const { message } = miss;
-    if (reason === 'left') return this.#mayBeLostBeforeLeave(miss) ? 'left-late' : undefined;
-    if (reason === 'rejoined' && this.#hasArrivedAfterRejoin(miss)) return undefined;
-    if (reason === 'not-subscribed') return this.#lacksSubscription(miss) ? 'no-subscription' : undefined;
-    if (reason === 'faults-unknown') return this.#causeOfLoss(message);
+    if (reason === 'absent')
+      return fromSeq === undefined ? this.#causeOfAbsence(miss) : this.#causeOfLeave(miss, fromSeq);
+    if (reason === 'unknown-fault') {
+      if (disturbance?.assumption === 'unlogged') return this.#causeOfLoss(message);
+      const lacksEnd = disturbance?.assumption === 'no-end' || disturbance?.startSeq === disturbance?.endSeq;
+      return lacksEnd ? 'no-recovery' : 'no-times';
+    }
     // Only a clock or a `refused` line shows that the send has failed at once.
     if (reason === 'refused' && !this.#recording.hasClock && !this.#refused.has(message.id)) return 'failed-send';
     if (reason === 'unfinished') return 'not-in-flight';
     if (exemptions[reason].state === 'undecided') return reason;
-    if (fault === undefined) return undefined;
-    const fileOf = (seq: number) => this.#recording.fileOf(Math.max(0, seq));
-    if (fileOf(fault.startSeq) !== fileOf(message.sentSeq)) return 'fault-elsewhere';
     return reason === 'unacknowledged' && this.#mayBeAcknowledged(message) ? 'no-outcome' : undefined;
+  }
+
+  #causeOfLeave(miss: Miss, leaveSeq: number): DoubtCause | undefined {
+    if (this.#hasArrivedAfterRejoin(miss)) return undefined;
+    if (miss.receivers.some(({ isReplaced, leftSeq }) => isReplaced && leftSeq === leaveSeq)) return 'rejoined';
+    return this.#mayBeLostBeforeLeave(miss) ? 'left-late' : undefined;
+  }
+
+  /** The client was not subscribed when the message was sent. */
+  #causeOfAbsence(miss: Miss): DoubtCause | undefined {
+    const { message, receivers } = miss;
+    if (this.#recording.files.length > 1) return 'no-common-clock';
+    const isSilent = ({ state, node, hasListened }: Receiver) =>
+      state === 'member' && !hasListened && !message.room.senders.has(node);
+    if (!this.#settings.clientsResubscribe && receivers.every(isSilent)) return 'never-subscribed';
+    return this.#lacksSubscription(miss) ? 'no-subscription' : undefined;
   }
 
   /** Chooses the line that would decide about a loss which an unlogged fault may explain. */
@@ -120,7 +136,8 @@ export class Doubts {
   }
 
   get #causeOfUnknownFaults(): DoubtCause {
-    return this.#recording.files.length > 1 ? 'fault-elsewhere' : 'faults-unknown';
+    if (this.#listsAllFaults) return this.#recording.hasClock ? 'no-recovery' : 'no-times';
+    return this.#recording.files.length > 1 ? 'fault-elsewhere' : 'unknown-fault';
   }
 
   /**
@@ -134,16 +151,16 @@ export class Doubts {
   }
 
   /**
-   * A leave excuses only the messages that are in flight. If the log has all faults, the checker itself reports a longer
+   * A leave excuses only the messages that are in flight. With all faults and times, the checker itself reports a longer
    * wait. A message that reached nobody needs an acknowledgement and a time, to show that it was in flight.
    */
   #mayBeLostBeforeLeave(miss: Miss): boolean {
     const { message, receivers } = miss;
-    if (this.#listsAllFaults || this.#hasArrivedAfterRejoin(miss)) return false;
+    if (this.#listsAllFaults && this.#recording.hasClock) return false;
     if (receivers.some((receiver) => this.#ends.isDueByLeave(message, receiver))) return true;
     const isAccepted = message.outcome === 'acknowledged' && this.#recording.hasClock;
     if (message.orderIndex >= 0 || isAccepted || this.#peers.has(message.sender ?? -1)) return false;
-    return this.#checker.faults.find(miss, ({ onlyDelays }) => !onlyDelays) === undefined;
+    return !this.#checker.queries.hasFault(miss, { effects: effects.loses, age: 'recent' });
   }
 
   /** Whether the client has got the message in another membership, as after a reconnect. */
@@ -162,7 +179,8 @@ export class Doubts {
   #lacksSubscription(miss: Miss): boolean {
     const { message, receivers } = miss;
     if (receivers.some(({ subscriptions }) => subscriptions.length > 0)) return false;
-    if (this.#settings.isUnfinished && this.#ends.isAtStart(Math.max(0, message.sentSeq))) return false;
+    if (this.#settings.isUnfinished && this.#ends.isAtStart(Math.max(0, this.#recording.sendLineOf(message))))
+      return false;
     if (!this.#listsAllFaults) return receivers.some((receiver) => !message.room.isProducer(receiver));
     const hasWaited = ({ hasListened, firstArrivalSeq }: Receiver) =>
       hasListened && (!this.#recording.hasClock || this.#ends.isDueBy(miss, firstArrivalSeq));
@@ -176,10 +194,9 @@ export class Doubts {
   #addOtherAnomalies(exempted: ExemptedCount, findings: MessageFindings): void {
     const { kind, reason } = exempted;
     if (kind === 'duplicated') return;
-    const assumesFault = reasonsOfFaults.includes(reason) && this.#recording.countOf('fault') === 0;
-    if (exemptions[reason].state !== 'undecided' && !assumesFault) return;
+    if (exemptions[reason].state !== 'undecided') return;
     const isMissing = kind === 'lost' || kind === 'not-delivered';
-    const cause = assumesFault || reason === 'faults-unknown' ? this.#causeOfUnknownFaults : reason;
+    const cause = reason === 'unknown-fault' ? this.#causeOfUnknownFaults : reason;
     for (const id of findings.exemptedIdsOf(exempted)) {
       if (isMissing && this.#missed.get(reason)?.has(id)) continue;
       const message = this.#checker.messages.get(id);
@@ -229,17 +246,28 @@ export class Doubts {
     for (const room of this.#checker.rooms.values()) {
       for (const { node, message } of findUnplaced(room, search))
         this.#add(cause, message.id, () => this.#describeLack(message, node));
+      for (const { node, message } of recording.hasClock && !recording.options?.sequenced ? findTied(room, search) : [])
+        this.#add('same-time', message.id, () => this.#describeLack(message, node));
     }
   }
 
   /** A client that gets nothing may have no line at all, so only a complete log shows that a sender was alone. */
-  #addLoneSenders(): void {
+  #addUnknownMembers(): void {
     const { guarantees, isComplete, isFinished } = this.#settings;
-    if (isComplete || guarantees.to === 'one') return;
-    for (const message of findLoneSenders(this.#checker)) {
-      const isDue = isFinished || this.#ends.isDueBy({ message, receivers: [] }, this.#recording.length - 1);
-      if (isDue) this.#add('lone-sender', message.id, () => `only its sender delivered ${this.#nameOf(message)}`);
+    if (this.#listsAllFaults) return;
+    const isDue = (message: MessageRecord) =>
+      isFinished || this.#ends.isDueBy({ message, receivers: [] }, this.#recording.length - 1);
+    for (const { receivers, messages } of this.#checker.rooms.values()) {
+      for (const message of receivers.length === 0 ? messages : [])
+        if (message.sender !== undefined && !isVoid(message))
+          this.addMiss({ message, receivers, skippedSeq: Infinity, stage: 'finished' }, undefined);
     }
+    if (isComplete || guarantees.to === 'one') return;
+    for (const message of findLoneSenders(this.#checker).filter(isDue))
+      this.#add('lone-sender', message.id, () => `only its sender delivered ${this.#nameOf(message)}`);
+    if (this.#recording.seqsOf(['joined', 'joining', 'subscribed']).length > 0) return;
+    for (const { node, message } of findDeafSenders(this.#checker))
+      this.#add('deaf-sender', message.id, () => this.#describeLack(message, node));
   }
 
   /** A message that is older than the log is no doubt if it arrives at the start, or as history at a new member. */
@@ -251,7 +279,7 @@ export class Doubts {
     for (const { receivers } of this.#checker.rooms.values()) {
       for (const { node, joinedSeq, deliveries, showsList } of receivers) {
         deliveries.forEach((message, seq) => {
-          if (isOneFile && message.sentSeq >= 0) return;
+          if (isOneFile && message.sender !== undefined) return;
           const isEarlyOrHistory = joinedSeq >= 0 || showsList || this.#ends.isAtStart(seq);
           if (isOneFile && hasSends && isOlder(message) && isEarlyOrHistory) return;
           this.#add(cause, message.id, () => `${this.#nameOfNode(node)} delivered ${this.#nameOf(message, seq)}`);
@@ -284,7 +312,9 @@ export class Doubts {
   }
 
   /** Names the message with a line of the log: by default its broadcast, or else its first arrival. */
-  #nameOf({ id, room, sentSeq, committedSeq }: MessageRecord, seq = sentSeq < 0 ? committedSeq : sentSeq): string {
+  #nameOf(message: MessageRecord, at?: number): string {
+    const { id, room, sender, committedSeq } = message;
+    const seq = at ?? (sender === undefined ? committedSeq : this.#recording.sendLineOf(message));
     const name = nameOfMessage(id) + (room.name === defaultRoom ? '' : ` in room ${room.name}`);
     if (!Number.isFinite(seq)) return name;
     const { file, line } = this.#recording.locationOf(seq);

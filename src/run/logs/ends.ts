@@ -4,7 +4,15 @@
  */
 
 import { itemAt, partitionPoint } from '../../base/lists.ts';
-import type { DeliveryPath, MessageChecker, MessageRecord, Miss, Receiver, RoomRecord } from '../../checker/index.ts';
+import {
+  type DeliveryPath,
+  effects,
+  type MessageChecker,
+  type MessageRecord,
+  type Miss,
+  type Receiver,
+  type RoomRecord,
+} from '../../checker/index.ts';
 import type { Recording } from './recording.ts';
 
 export interface LogLimits {
@@ -15,6 +23,9 @@ export interface LogLimits {
 
 /** In this share at each end of a file, messages may overtake each other at will. A busy system has many in flight. */
 const edgeShare = 0.1;
+
+/** Without a clock, a client that leaves may lack the messages of this many rounds. */
+const maxRoundsInFlight = 5;
 
 /** The newest messages that a receiver, or all consumers of a queue, got. The first two are events of sends. */
 interface Progress {
@@ -43,8 +54,8 @@ export class LogEnds {
     const { hasClock, length } = this.#recording;
     if (Number.isFinite(miss.skippedSeq) || this.isDueBy(miss, length - 1)) return false;
     if (hasClock && this.#limits.checksLatency) return true;
-    const { sentSeq, committedSeq } = miss.message;
-    const seq = sentSeq < 0 ? Math.min(committedSeq, length - 1) : sentSeq;
+    const { sender, committedSeq } = miss.message;
+    const seq = sender === undefined ? Math.min(committedSeq, length - 1) : this.#recording.sendLineOf(miss.message);
     return this.#shareBefore(seq) >= 1 - edgeShare || !this.#isLeftBehind(miss);
   }
 
@@ -54,22 +65,22 @@ export class LogEnds {
    */
   isDueBy(path: DeliveryPath, seq: number): boolean {
     const { latencyLimitUs, recoveryLimitUs } = this.#limits;
-    const { faults } = this.#checker;
+    const { disturbances, queries } = this.#checker;
     const atUs = this.#recording.timeUsOf(seq);
     const sinceUs = path.message.sentUs ?? path.message.committedUs;
     if (atUs === undefined || sinceUs === undefined) return false;
-    if (atUs <= faults.holds.deadlineUs(sinceUs, latencyLimitUs)) return false;
-    const fault = faults.find(path, (each) => {
-      // A fault without an end may only lack its line `recovered`, so it does not count for ever.
-      const { startSeq, startUs = atUs, endUs = startUs } = each;
-      return startSeq < seq && atUs <= endUs + recoveryLimitUs && !faults.hasRecovered(path, each);
+    if (atUs <= disturbances.deadlineUs(sinceUs, latencyLimitUs)) return false;
+    return !queries.hasFault(path, {
+      effects: effects.loses | effects.delays,
+      age: 'unrecovered',
+      beforeSeq: seq,
+      where: ({ startUs = atUs, endUs = startUs }) => atUs <= endUs + recoveryLimitUs,
     });
-    return fault === undefined;
   }
 
   /**
-   * Whether the message had to arrive before the receiver left. Without a clock, that is so if most messages of the
-   * membership were sent after this one, unless the client has crashed.
+   * Whether the message had to arrive before the receiver left. Without a clock, that is so if the room has gone on for
+   * several rounds, unless the client has crashed. In one round, a message is sent after the last one has arrived.
    */
   isDueByLeave(message: MessageRecord, receiver: Receiver): boolean {
     const recording = this.#recording;
@@ -77,13 +88,21 @@ export class LogEnds {
     if (recording.files.length > 1 || !Number.isFinite(leavingSeq) || message.sentSeq <= joinedSeq) return false;
     if (recording.hasClock) return this.isDueBy({ message, receivers: [receiver] }, leavingSeq);
     if (recording.kindOf(leavingSeq) === 'stopped') return false;
-    const countBefore = (seq: number) => partitionPoint(message.room.messages, ({ sentSeq }) => sentSeq <= seq);
-    const total = countBefore(leavingSeq) - countBefore(joinedSeq);
-    return countBefore(leavingSeq) - countBefore(message.sentSeq) > total / 2 + 1;
+    const { messages } = message.room;
+    let latest: MessageRecord | undefined = message;
+    for (let round = 0; round < maxRoundsInFlight && latest !== undefined; round++) {
+      const arrivedSeq: number = Number.isFinite(latest.committedSeq) ? latest.committedSeq : latest.sentSeq;
+      latest = messages[partitionPoint(messages, ({ sentSeq }) => sentSeq <= arrivedSeq)];
+    }
+    return latest !== undefined && latest.sentSeq < leavingSeq;
+  }
+
+  isSentLongAgo(message: MessageRecord): boolean {
+    return this.#isOldInOwnFile(this.#recording.sendLineOf(message));
   }
 
   /** Several files have no common clock, but the times of one file show if it goes on for more than the latency limit. */
-  isOldInOwnFile(seq: number): boolean {
+  #isOldInOwnFile(seq: number): boolean {
     const recording = this.#recording;
     const remainingUs = (recording.timeUsOf(recording.fileOf(seq).end - 1) ?? 0) - (recording.timeUsOf(seq) ?? 0);
     return remainingUs > this.#limits.latencyLimitUs;
@@ -139,10 +158,10 @@ export class LogEnds {
   #isLeftBehind(miss: Miss): boolean {
     const { hasClock, files } = this.#recording;
     const { sender, sentSeq, room, index } = miss.message;
-    if (sentSeq < 0) return false;
+    if (sender === undefined) return false;
     const { newestOfSender, settledSeq } = this.#progressOf(miss);
     const isOvertaken = sentSeq < (newestOfSender.get(sender) ?? -1);
-    if (files.length > 1) return isOvertaken || (this.isOldInOwnFile(sentSeq) && this.#isWithinReceiverFile(miss));
+    if (files.length > 1) return isOvertaken || (this.isSentLongAgo(miss.message) && this.#isWithinReceiverFile(miss));
     if (sentSeq < settledSeq) return true;
     return !hasClock && (isOvertaken || room.messages.length - index - 1 > maxInFlightOf(room));
   }
@@ -150,12 +169,12 @@ export class LogEnds {
   /** Whether the receiver's file goes on for more than the latency limit after its last delivery. */
   hasFallenSilent(path: DeliveryPath): boolean {
     const { lastDeliverySeq } = this.#progressOf(path);
-    return lastDeliverySeq >= 0 && this.isOldInOwnFile(lastDeliverySeq);
+    return lastDeliverySeq >= 0 && this.#isOldInOwnFile(lastDeliverySeq);
   }
 
   /** The receiver's file may end earlier, but not before half of the sender's, nor long after its last delivery. */
   #isWithinReceiverFile(miss: Miss): boolean {
-    return this.#shareBefore(miss.message.sentSeq) < 0.5 || this.hasFallenSilent(miss);
+    return this.#shareBefore(this.#recording.sendLineOf(miss.message)) < 0.5 || this.hasFallenSilent(miss);
   }
 
   #progressOf({ receivers, message: { room } }: DeliveryPath): Progress {

@@ -1,15 +1,20 @@
 /** Writes the history of a simulated run as a log for `tutti check`. */
 
 import { defined } from '../../base/assert.ts';
-import type { EventOf, HistoryEvent, MessageCopy } from '../../checker/index.ts';
+import {
+  type Claims,
+  type EventOf,
+  faultsWithoutEnd,
+  type HistoryEvent,
+  type MessageCopy,
+} from '../../checker/index.ts';
 import type { NodeId } from '../../contract/index.ts';
-import type { Scenario } from '../../scenario/index.ts';
 import { formatHistory } from '../../scenario/values/history.ts';
 import type { WrittenLine } from './line.ts';
 
 export interface ExportedRun {
   readonly events: readonly HistoryEvent[];
-  readonly scenario: Pick<Scenario, 'guarantees' | 'model' | 'deadlines' | 'heal'>;
+  readonly claims: Claims;
   readonly isFinished: boolean;
   nameOf(node: NodeId): string;
 }
@@ -18,22 +23,26 @@ export interface ExportedRun {
 const firstEventLine = 2;
 
 /** Yields the lines, each with its newline. */
-export function* exportHistory({ events, scenario, isFinished, nameOf }: ExportedRun): Iterable<string> {
-  const { guarantees, model, deadlines, heal } = scenario;
-  // Latency is checked only if the scenario sets a limit itself.
-  const latencyMs = deadlines.hasDeliveryDeadline === true ? deadlines.deliveryUs / 1_000 : undefined;
+export function* exportHistory({ events, claims, isFinished, nameOf }: ExportedRun): Iterable<string> {
+  const { guarantees } = claims;
   yield format({
     event: 'options',
     ...guarantees,
     history: formatHistory(guarantees.history),
-    latencyMs,
-    healWithinMs: heal.withinUs / 1_000,
-    crashStop: model.failures === 'crash-stop' || undefined,
+    latencyMs: claims.latencyLimitUs / 1_000,
+    deadline: claims.deadline,
+    healWithinMs: claims.recoveryLimitUs / 1_000,
+    crashStop: claims.isCrashStop || undefined,
+    resubscribe: claims.clientsResubscribe,
+    sequenced: true,
     complete: true,
     unfinished: !isFinished,
   });
-  for (const event of events)
-    yield format({ ...lineOf(event, nameOf), time: defined(event.atUs, 'the time of an event') / 1_000 });
+  const endless = new Set<HistoryEvent>(faultsWithoutEnd(events));
+  for (const event of events) {
+    const time = defined(event.atUs, 'the time of an event') / 1_000;
+    yield format({ ...lineOf(event, nameOf), ...(endless.has(event) && { permanent: true }), time });
+  }
 }
 
 function format(line: WrittenLine): string {
@@ -56,6 +65,9 @@ function lineOf(event: HistoryEvent, nameOf: ExportedRun['nameOf']): WrittenLine
     case 'peer':
     case 'stopped':
     case 'disconnected':
+    case 'first-packet':
+    case 'lost-power':
+    case 'server-retired':
       return { event: event.type, node: nameOf(event.node) };
     case 'delivered':
       return {
@@ -93,9 +105,28 @@ function lineOf(event: HistoryEvent, nameOf: ExportedRun['nameOf']): WrittenLine
       return { event: event.type, message: event.message };
     case 'restarted': // `durable`: the client still knows which messages it has delivered.
       return { event: event.type, node: nameOf(event.node), durable: event.isDurable };
-    case 'fault': // `scope` is what the fault hits, such as a server or the network.
+    case 'fault':
+      return {
+        event: event.type,
+        ...placeOf(event, nameOf),
+        onlyDelays: event.onlyDelays,
+        stepMs: msOf(event.stepUs),
+        failedMessage: event.message,
+        needs: event.needs?.map(nameOf),
+        idleSinceMs: msOf(event.idleSinceUs),
+      };
     case 'recovered':
-      return faultLineOf(event, nameOf);
+      return { event: event.type, ...placeOf(event, nameOf) };
+    case 'room-reachable':
+      return { event: event.type, node: nameOf(event.node), room: event.room, sinceMs: msOf(event.sinceUs) };
+    case 'node-described': {
+      const [machine, user] = [event.machine, event.user].map((node) => (node === undefined ? node : nameOf(node)));
+      return { event: event.type, node: nameOf(event.node), machine, user, stateless: event.isStateless };
+    }
+    case 'expected':
+      throw new Error('only a log has expected messages');
+    case 'node-overloaded':
+    case 'final-crash':
     case 'hold-started':
     case 'hold-ended':
       return { event: event.type };
@@ -121,16 +152,13 @@ function lineOf(event: HistoryEvent, nameOf: ExportedRun['nameOf']): WrittenLine
   }
 }
 
-function faultLineOf(event: EventOf<'fault' | 'recovered'>, nameOf: ExportedRun['nameOf']): WrittenLine {
-  return {
-    event: event.type,
-    scope: event.scope,
-    node: event.node === undefined ? undefined : nameOf(event.node),
-    peers: event.peers?.map(nameOf),
-    name: event.name,
-    onlyDelays: event.onlyDelays,
-    stepMs: event.stepUs === undefined ? undefined : event.stepUs / 1_000,
-  };
+function placeOf(event: EventOf<'fault' | 'recovered'>, nameOf: ExportedRun['nameOf']) {
+  const { scope, node, peers, hitsAllUsers: allUsers, name } = event;
+  return { scope, node: node === undefined ? undefined : nameOf(node), peers: peers?.map(nameOf), allUsers, name };
+}
+
+function msOf(us: number | undefined): number | undefined {
+  return us === undefined ? undefined : us / 1_000;
 }
 
 /** A client may deliver bytes without a message id, but the log format requires a non-empty id. */

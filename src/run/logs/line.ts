@@ -6,6 +6,7 @@
 import { z } from 'zod';
 import { parseJson } from '../../base/json-text.ts';
 import { itemAt } from '../../base/lists.ts';
+import { deadlineRules } from '../../checker/index.ts';
 import { guaranteeValues } from '../../contract/index.ts';
 import { historySchema } from '../../scenario/values/history.ts';
 import { orderSchema } from '../../scenario/values/order.ts';
@@ -43,6 +44,11 @@ const fault = {
     ),
   stepMs: z.number().optional().describe("the node's wall clock steps forward, or back if this is negative"),
   onlyDelays: z.boolean().optional().describe('the fault cannot lose a message'),
+  permanent: z.boolean().optional().describe('the fault never ends; otherwise its `recovered` may be missing'),
+  failedMessage: name.optional().describe('the handler of the client `node` throws for this message'),
+  allUsers: z.boolean().optional().describe('the fault hits all virtual users of the machine `node`'),
+  needs: z.array(name).optional().describe('for an exit: the servers that `node` depends on'),
+  idleSinceMs: z.number().optional().describe("the time of the server's last packet; see `first-packet`"),
 };
 
 function line<Kind extends string, Shape extends z.ZodRawShape>(kind: Kind, summary: string, shape: Shape) {
@@ -137,6 +143,27 @@ export const lineSchema = z.discriminatedUnion('event', [
   }),
   line('fault', 'a fault begins', fault),
   line('recovered', 'the fault with this scope, node and peers ends; `name` chooses among several', fault),
+  line('first-packet', 'the server has its first packet since a fault with `idleSinceMs`', { node: name }),
+  line('lost-power', 'the node that is down has also lost what it had not synced', { node: name }),
+  line('server-retired', 'the server never restarts', { node: name }),
+  line('final-crash', 'all servers crash to test persistence, so faults from here on exempt nothing', {}),
+  line('node-overloaded', 'the backlog of some node has not been empty for a second; repeat it each second', {}),
+  line('room-reachable', 'since when the node has been connected to servers that can serve the room', {
+    node,
+    room,
+    sinceMs: z.number().optional().describe('without it, the node is not connected to such servers'),
+  }),
+  line('outside-model', "the node's servers for the room have had more faults than the system tolerates", {
+    node,
+    room,
+  }),
+  line('inside-model', 'they no longer have', { node, room }),
+  line('node-described', 'a fact about the node', {
+    node: name,
+    machine: name.optional().describe('the client whose process runs this virtual user'),
+    user: name.optional().describe('the first device of the same user'),
+    stateless: z.boolean().optional().describe('the server keeps no messages'),
+  }),
   line('hold-started', 'the test delays a step of an operation; deadlines wait, and a pending send may fail', {}),
   line('hold-ended', 'the delayed step goes on', {}),
   line(
@@ -176,9 +203,15 @@ export const lineSchema = z.discriminatedUnion('event', [
     persisted: z.boolean().optional(),
     history: historySchema.optional(),
     latencyMs: z.number().positive().optional(),
+    // What `latencyMs` applies to. Default: `from-send`, if it is set.
+    deadline: z.enum(deadlineRules).optional(),
     healWithinMs: z.number().positive().optional(),
     // No server returns from a crash.
     crashStop: z.boolean().optional(),
+    // A member always tries to be subscribed.
+    resubscribe: z.boolean().optional(),
+    // Lines with equal times are in the order of their events.
+    sequenced: z.boolean().optional(),
     // The log has every broadcast, join and fault.
     complete: z.boolean().optional(),
     // Messages are in flight when the recording begins or ends.

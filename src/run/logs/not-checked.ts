@@ -41,14 +41,13 @@ export function findNotChecked(
   checked: Checked,
 ): readonly SkippedCheck[] {
   const { order, to: recipients, persisted } = guarantees;
-  const hasSeveralFiles = recording.files.length > 1;
   const { hasTwoReceivers, withoutPredecessor } = analyzeSessions(recording);
   const messages = checked.rooms.flatMap((room) => room.messages);
   const namesOf = (test: (message: MessageRecord) => boolean) =>
     messages.filter(test).map(({ id }) => nameOfMessage(id));
   const rejected = namesOf(({ outcome, isProbe }) => outcome === 'rejected' && !isProbe);
   const hasBroadcast = ({ id }: MessageRecord) => recording.broadcastOf(recording.messages.numberOf(id)) !== undefined;
-  const loggedLate = namesOf((message) => message.sentSeq < 0 && hasBroadcast(message));
+  const loggedLate = namesOf((message) => message.sender === undefined && hasBroadcast(message));
   const silentNodes = recipients === 'one' ? [] : findSilentNodes(recording, checked, isComplete);
   const gaps: readonly Gap[] = [
     [
@@ -99,12 +98,6 @@ export function findNotChecked(
       'exactly-once',
     ],
     ...gapsOfChanges(recording),
-    [
-      hasSeveralFiles && order.length > 0 && recording.countOf('peer') > 0,
-      'a peer delivers a message without an earlier one that a crash lost',
-      noOrder,
-      'ordered',
-    ],
     ...gapsOfTimes(recording, guarantees, checked),
   ];
   return gaps.flatMap(([isMissing, what, why, ...weakens]) =>

@@ -78,6 +78,8 @@ const detailedKinds = [
   'removing',
   'compared',
   'declared-lost',
+  'node-described',
+  'room-reachable',
 ] as const;
 
 export interface RecordedFile {
@@ -332,12 +334,47 @@ export class Recording {
 
   /**
    * Returns the message's `broadcast` event, if it shows when the message was sent. Returns undefined if there is no
-   * such line, or if the log is one file and that line comes after the message's delivery or acknowledgement.
+   * such line, or if the log is one file and that line comes after the message's delivery or acknowledgement, and
+   * not at the same time.
    */
   sentSeq(message: number): number | undefined {
     const seq = this.broadcastOf(message);
-    const isLate = seq !== undefined && this.files.length === 1 && (this.#arrivals.find(message) ?? seq) < seq;
+    const isLate =
+      seq !== undefined && this.files.length === 1 && !this.#mayFollow(this.#arrivals.find(message) ?? seq, seq);
     return isLate ? undefined : seq;
+  }
+
+  /** The line of `sentSeq` for a message id, or -1. */
+  sendLineOf({ id }: { readonly id: string }): number {
+    return this.sentSeq(this.messages.numberOf(id)) ?? -1;
+  }
+
+  /** Whether two events have equal times, which give no order. An exported run keeps its sequence. */
+  isTie(seq: number, other: number): boolean {
+    return this.hasClock && !this.options?.sequenced && this.#timesUs.get(seq) === this.#timesUs.get(other);
+  }
+
+  /** The first event with the time of this one. */
+  startOfTie(seq: number): number {
+    if (seq === 0 || !this.isTie(seq - 1, seq)) return seq;
+    let start = 0;
+    for (let end = seq; start < end;) {
+      const middle = (start + end) >>> 1;
+      if (this.isTie(middle, seq)) end = middle;
+      else start = middle + 1;
+    }
+    return start;
+  }
+
+  /** The first event after those with the time of this one. */
+  endOfTie(seq: number): number {
+    let end = seq + 1;
+    while (end < this.length && this.isTie(end, seq)) end++;
+    return end;
+  }
+
+  #mayFollow(seq: number, other: number): boolean {
+    return seq >= other || this.isTie(seq, other);
   }
 
   /** Whether one node logged both events in one file, in this order. */

@@ -35,7 +35,8 @@ function findEarlyDelivery(recording: Recording): ScenarioError | undefined {
   for (let seq = 0; seq < recording.length; seq++) {
     for (const message of recording.messagesGotAt(seq)) {
       const sentSeq = recording.broadcastOf(message);
-      if (sentSeq !== undefined && sentSeq > seq) return earlyDeliveryError(recording, seq, sentSeq);
+      if (sentSeq !== undefined && sentSeq > seq && !recording.isTie(seq, sentSeq))
+        return earlyDeliveryError(recording, seq, sentSeq);
     }
   }
   return undefined;

@@ -32,7 +32,7 @@ export function* findUnplaced(room: Readonly<RoomRecord>, search: Search): Itera
   if (isOneFile && isUnfinished) return;
   const expected = room.messages.filter(isExpected);
   const unsent = expected
-    .filter(({ sentSeq, firstReceiver }) => sentSeq < 0 && firstReceiver !== undefined)
+    .filter(({ sender, firstReceiver }) => sender === undefined && firstReceiver !== undefined)
     .sort((a, b) => a.committedSeq - b.committedSeq);
   if (isOneFile && unsent.length === 0) return;
   const ofSenders = isUnfinished ? dueMessagesBySender(expected, ends) : [];
@@ -44,8 +44,9 @@ export function* findUnplaced(room: Readonly<RoomRecord>, search: Search): Itera
     const got = deliveriesOfNode(receiver);
     const isLacking = (message: MessageRecord) => {
       if (got.has(message)) return false;
-      if (isOneFile) return message.sentSeq < 0 && joinedSeq < message.committedSeq;
-      return message.sentSeq < 0 || (joinedSeq >= 0 && !recording.isBefore(message.sentSeq, joinedSeq));
+      if (isOneFile) return message.sender === undefined && joinedSeq < message.committedSeq;
+      if (message.sender === undefined) return true;
+      return joinedSeq >= 0 && !recording.isBefore(recording.sendLineOf(message), joinedSeq);
     };
     const hasUnsubscribed = needsSubscription && Number.isFinite(subscriptions.at(-1)?.endSeq);
     let message: MessageRecord | undefined;
@@ -55,6 +56,23 @@ export function* findUnplaced(room: Readonly<RoomRecord>, search: Search): Itera
     else if (isOneFile) message = findAfterJoin(unsent, receiver, isLacking);
     else message = (joinedSeq < 0 ? unsent : expected).find(isLacking);
     if (message !== undefined) yield { node, message };
+  }
+}
+
+/** Yields the messages that a client lacks, and that another client has sent at the time of its join or subscription. */
+export function* findTied(
+  room: Readonly<RoomRecord>,
+  { recording, isExpected, needsSubscription }: Search,
+): Iterable<Lack> {
+  for (const { node, joinedSeq, subscriptions, deliveries, showsList, state } of room.receivers) {
+    if (showsList || state !== 'member') continue;
+    const startSeqs = needsSubscription ? subscriptions.map(({ startSeq }) => startSeq) : [joinedSeq];
+    for (const seq of startSeqs.filter((each) => each >= 0 && Number.isFinite(each))) {
+      const start = recording.startOfTie(seq);
+      const tied = room.sentBetween(start - 1, start);
+      const message = tied.find((each) => each.sender !== node && isExpected(each) && !deliveries.has(each));
+      if (message !== undefined) yield { node, message };
+    }
   }
 }
 
@@ -90,8 +108,7 @@ function findAfterJoin(
 /** For each sender, its messages up to the last one that reached anyone, or that had time to. */
 function dueMessagesBySender(messages: readonly MessageRecord[], ends: LogEnds): readonly (readonly MessageRecord[])[] {
   const sent = messages.filter(({ sender }) => sender !== undefined);
-  const isDue = ({ firstReceiver, sentSeq }: MessageRecord) =>
-    firstReceiver !== undefined || ends.isOldInOwnFile(sentSeq);
+  const isDue = (message: MessageRecord) => message.firstReceiver !== undefined || ends.isSentLongAgo(message);
   return groupBy(sent, ({ sender }) => sender)
     .map((own) => own.slice(0, own.findLastIndex(isDue) + 1))
     .filter(({ length }) => length > 2);
@@ -115,7 +132,5 @@ function findInSilence(
 ): MessageRecord | undefined {
   return ofSenders
     .flatMap((own) => own[own.findLastIndex((message) => got.has(message)) + 1] ?? [])
-    .find(
-      (message) => ends.isOldInOwnFile(message.sentSeq) && ends.hasFallenSilent({ message, receivers: [receiver] }),
-    );
+    .find((message) => ends.isSentLongAgo(message) && ends.hasFallenSilent({ message, receivers: [receiver] }));
 }

@@ -139,7 +139,7 @@ export class BacklogWatch {
     const { simulator, checker } = this.#context;
     const atUs = simulator.nowUs;
     // A fault restarts the recovery, so forget the earlier peaks.
-    if (checker.messages.faults.faultFreeSinceUs > atUs - sampleIntervalUs) {
+    if (checker.messages.disturbances.faultFreeSinceUs > atUs - sampleIntervalUs) {
       this.#absences.reset();
       for (const { decline } of this.#watched) decline.reset();
     }

@@ -169,7 +169,7 @@ export class FinalReadsPhase {
     if (!(yield* wait.until(() => !wait.isPending))) wait.giveUp();
     this.crash = 'unread';
     this.#freezeClients();
-    checker.history.finalCrashBegins();
+    checker.history.add({ type: 'final-crash' });
     const notReady = yield* this.#restartServers();
     if (notReady === undefined) return yield* this.#readAfterCrash();
     this.#recordFailure(this.#takeReader().node, [...this.#readRooms]);
@@ -250,7 +250,7 @@ export class FinalReadsPhase {
 
   #isUsedByClients(instances: readonly NodeId[]): boolean {
     const { simulator, checker } = this.#context;
-    const { contacts } = checker.messages.faults;
+    const { contacts } = checker.messages.disturbances;
     const clients = simulator.participants.filter(({ spec }) => spec.role === 'client');
     return clients.some(({ id }) => instances.some((instance) => contacts.arePeers(id, instance)));
   }

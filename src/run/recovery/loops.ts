@@ -95,10 +95,10 @@ export class LoopWatch implements EventSampler {
   }
 
   onSample(node: NodeId): void {
-    const { faults, progress } = this.#context.checker.messages;
+    const { disturbances, progress } = this.#context.checker.messages;
     const previous = this.#lastSample;
     this.#lastSample = this.#now;
-    const hadFault = faults.faultFreeSinceUs > previous.atUs || this.#context.simulator.isDrainingBacklog;
+    const hadFault = disturbances.faultFreeSinceUs > previous.atUs || this.#context.simulator.isDrainingBacklog;
     const hasDelivered = progress.workload > this.#deliveryCount;
     this.#deliveryCount = progress.workload;
     if (hadFault) this.onProgress();

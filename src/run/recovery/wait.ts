@@ -212,7 +212,7 @@ export class RecoveryWait {
     // restart only `faultFreeUs`, because they may go on for the whole fault-injection phase.
     if (nemesis.hasActiveFaults) this.onProgress();
     const count = [...simulator.counters.all.values()].reduce((sum, each) => sum + each, 0);
-    const hasFault = count > this.#lastFault.count || checker.messages.faults.faultFreeSinceUs > simulator.nowUs;
+    const hasFault = count > this.#lastFault.count || checker.messages.disturbances.faultFreeSinceUs > simulator.nowUs;
     if (hasFault) this.#lastFault = { atUs: simulator.nowUs, count };
   }
 }

@@ -44,7 +44,7 @@ export interface CheckerWithReaders {
 }
 
 export interface CheckerHooks extends Pick<CheckerOptions, 'onLatency' | 'onEvent' | 'endsRun' | 'isCompressed'> {
-  readonly clock: Pick<CheckerOptions['facts'], 'nowUs' | 'event' | 'lastOverloadUs' | 'wasAtCapacitySince'>;
+  readonly clock: Pick<CheckerOptions['facts'], 'nowUs' | 'event'>;
 }
 
 /** Buffers contract violations until the checker exists. */
@@ -102,14 +102,12 @@ export function createChecker(
       hasConsecutivePositions: system.positions !== 'sparse',
       nowUs: clock.nowUs,
       event: clock.event,
+      hasWrongClocks: hasWrongClocks(scenario),
+      dependenciesOf: layout.dependenciesOf,
       hasCapacities: scenario.topology.capacity !== undefined,
-      lastOverloadUs: clock.lastOverloadUs,
-      wasAtCapacitySince: clock.wasAtCapacitySince,
     },
-    hasLatencyLimit: scenario.deadlines.hasDeliveryDeadline === true,
+    deadlineOrigin: deadlineOriginOf(scenario.deadlines),
     recoveryLimitUs: scenario.heal.withinUs,
-    hasWrongClocks: hasWrongClocks(scenario),
-    dependenciesOf: layout.dependenciesOf,
     userOf: (node) => layout.nodeId(itemAt(devicesOf(itemAt(nodes, node - 1).name, scenario.programs), 0)),
     isCrash: system.isCrash,
     adviceOnFailedSend: system.advice.onFailedSend,
@@ -128,6 +126,11 @@ export function createChecker(
   checker.isOutsideModel = damage.exempts.bind(damage);
   checker.addObserver(damage);
   return { checker, replicas, damage, diskReaders };
+}
+
+function deadlineOriginOf(deadlines: RunSetup['scenario']['deadlines']): CheckerOptions['deadlineOrigin'] {
+  if (!deadlines.hasDeliveryDeadline) return 'default';
+  return deadlines.isDeliveryDrawn ? 'drawn' : 'stated';
 }
 
 /** A reliable server never restarts, so it may keep messages in its memory. */

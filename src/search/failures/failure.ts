@@ -37,10 +37,10 @@ export { describeRung } from '../plan/index.ts';
  * Incremented when the format changes, and when a released case runs differently. A replay expects the recorded run only
  * from a file of this format.
  */
-export const failureFormat = 13;
+export const failureFormat = 14;
 
 /** Format 9 lacks `hits` and `served` in its findings. A run of the file provides them where they are needed. */
-export const readableFormats: readonly number[] = [9, 10, 11, 12, failureFormat];
+export const readableFormats: readonly number[] = [9, 10, 11, 12, 13, failureFormat];
 
 /** A case, and what its run has shown. */
 export interface RunRecord {

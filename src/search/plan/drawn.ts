@@ -94,6 +94,7 @@ export function withDrawn(input: ChaosInput, given: Case, drawn: Drawn): Case {
   const { absenceUs } = given.limits;
   const withinAbsence = ({ min, max }: Range) => ({ min: Math.min(min, absenceUs), max: Math.min(max, absenceUs) });
   const rules = faults.map((rule) => withDefaultsOfModel(withLength(rule, withinAbsence), given.model));
+  const drawsDeadline = drawn.deadlines?.deliveryUs !== undefined && !statedKeys.has('deadlines.delivery');
   return withMessageNumbers<Case>({
     ...given,
     isDrawn: true,
@@ -110,7 +111,7 @@ export function withDrawn(input: ChaosInput, given: Case, drawn: Drawn): Case {
     clocks: merged('clocks'),
     workload: merged('workload'),
     adversary: merged('adversary'),
-    deadlines: { ...merged('deadlines'), ...(drawn.deadlines?.deliveryUs && { hasDeliveryDeadline: true }) },
+    deadlines: { ...merged('deadlines'), ...(drawsDeadline && { hasDeliveryDeadline: true, isDeliveryDrawn: true }) },
     heal: merged('heal'),
     finalReads: merged('finalReads', 'final-reads'),
     limits: merged('limits'),

@@ -64,6 +64,8 @@ export class SimNode {
   capacity: ServiceQueue | undefined;
   /** Defined while a protocol's node with a capacity has a process. Then `work` is defined too. */
   pacer: Pacer | undefined;
+  /** Called while its backlog has not been empty for a second. */
+  onOverload: (() => void) | undefined;
   #busyTimeListener: BusyTimeListener | undefined;
 
   constructor(id: NodeId, spec: SimNodeSpec, clock: NodeClock, disk: SimDisk, runsOn?: SimNode) {
@@ -98,6 +100,7 @@ export class SimNode {
     this.capacity = new ServiceQueue();
     this.capacity.costUs = Math.round(1_000_000 / this.spec.capacity);
     this.capacity.busyTimeListener = this.#busyTimeListener;
+    this.capacity.onOverload = () => this.onOverload?.();
   }
 
   /** Works before and after the capacity has come into effect. */

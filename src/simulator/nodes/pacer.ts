@@ -19,19 +19,6 @@ import type { ServiceQueue } from './service-queue.ts';
 export class Saturation {
   /** No process has work that ends later; -1 if none ever had work. */
   busyUntilUs = -1;
-  /** The last time at which a process was overloaded; -1 if none ever was. */
-  lastOverloadUs = -1;
-  readonly #overloadUs: number;
-
-  /** A process is overloaded once it has been busy for more than `overloadUs` without a break. */
-  constructor(overloadUs: number) {
-    this.#overloadUs = overloadUs;
-  }
-
-  add(busySinceUs: number, untilUs: number): void {
-    this.busyUntilUs = Math.max(this.busyUntilUs, untilUs);
-    if (untilUs - busySinceUs > this.#overloadUs) this.lastOverloadUs = untilUs;
-  }
 }
 
 interface PacerParts {
@@ -77,7 +64,7 @@ export class Pacer {
     const { nowUs } = queue;
     if (isSending || unpackKind(work.firstKindAndNode) === QueuedEvent.packet) capacity.charge(nowUs);
     const endUs = Math.max(nowUs, capacity.readyUs);
-    saturation.add(capacity.busySinceUs(nowUs) ?? nowUs, endUs);
+    saturation.busyUntilUs = Math.max(saturation.busyUntilUs, endUs);
     const isSlowed = !isSending && work.costUs > 0;
     this.#state = isSending ? 'sending' : 'receiving';
     queue.schedule(isSlowed ? Math.max(endUs, work.readyUs) : endUs, this.#completeTask);

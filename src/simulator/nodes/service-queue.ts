@@ -6,8 +6,8 @@ export interface BusyTimeListener {
   wasBusy(fromUs: number, toUs: number): void;
 }
 
-/** A shorter busy period is an ordinary burst. */
-const longBusyUs = 1_000_000;
+/** A node is overloaded once its backlog has not been empty for this long. A shorter one is an ordinary burst. */
+const overloadUs = 1_000_000;
 
 /** A FIFO of events that a paused or slow node cannot handle yet. It is stopped, or serves one event at a time. */
 export class ServiceQueue {
@@ -18,8 +18,8 @@ export class ServiceQueue {
   readyUs = 0;
   /** The time of the scheduled wake-up callback; -1 if there is none. */
   wakeUs = -1;
-  /** The end of the latest busy period of at least a second; -1 if there was none. */
-  longBusyUntilUs = -1;
+  /** Called for each unit of work during an overload. */
+  onOverload: (() => void) | undefined;
   busyTimeListener: BusyTimeListener | undefined;
   /** Two integers per event, from `#next` on: `kindAndNode` and `slot`. */
   #waiting: number[] = [];
@@ -85,7 +85,7 @@ export class ServiceQueue {
       this.#busySinceUs = nowUs;
     }
     this.readyUs = Math.max(this.readyUs, nowUs) + this.costUs;
-    if (this.readyUs - this.#busySinceUs >= longBusyUs) this.longBusyUntilUs = this.readyUs;
+    if (this.readyUs - this.#busySinceUs >= overloadUs) this.onOverload?.();
   }
 
   /** Drops the work that was charged for the time after now, as a crash does. */

@@ -6,8 +6,8 @@ import { run } from '../../support/run.ts';
 
 const seen = vi.hoisted(() => ({ skipped: 0, pending: 0, differences: [] as string[] }));
 
-vi.mock('../../../src/checker/messages/gaps.ts', async (original) => {
-  const gaps = await original<typeof import('../../../src/checker/messages/gaps.ts')>();
+vi.mock('../../../src/checker/messages/expected/gaps.ts', async (original) => {
+  const gaps = await original<typeof import('../../../src/checker/messages/expected/gaps.ts')>();
   type Finder = InstanceType<typeof gaps.GapFinder>;
   const textOf = (missing: ReturnType<Finder['of']>) =>
     missing.gaps.map(([message, later]) => `${message.index}<${later?.index}`).join(' ');

@@ -40,7 +40,7 @@ export function checkHistory({ setup, facts }: History): readonly Violation[] {
       nowUs: () => now * 1000,
       event: () => now,
     },
-    hasLatencyLimit: false,
+    deadlineOrigin: 'default',
     properties: [],
   });
   for (const fact of facts) {

@@ -101,9 +101,9 @@ export function judge({ scenario, events }: Recording) {
   const checker = new MessageChecker({
     guarantees: scenario.guarantees,
     latencyLimitUs: scenario.deadlines.deliveryUs,
-    checksLatency: false,
+    deadline: 'none',
     recoveryLimitUs: scenario.heal.withinUs,
-    listsAllFaults: true,
+    sendersNeedOutcomes: true,
     clientsResubscribe: true,
     nameOfNode: (node) => `node ${node}`,
     timeOf: (seq) => events[seq]?.atUs,

@@ -80,7 +80,7 @@ it.each<[string, unknown, Partial<RunResult>, number]>([
   ['an undecided message', 'passed', undecidedFor(), 3],
   ['an unread history', 'passed', unread, 3],
   ['no delivery', 'passed', withoutDeliveries, 3],
-  ['an undecided duplicate', 'passed', exemptedAs('duplicated', 'own-exit'), 3],
+  ['an undecided duplicate', 'passed', exemptedAs('duplicated', 'unknown-fault'), 3],
   ['a tolerated duplicate', 'passed', exemptedAs('duplicated', 'at-least-once'), 0],
   ['the expected finding', 'lost', { findings: [lost] }, 0],
   [

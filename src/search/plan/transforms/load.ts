@@ -28,7 +28,7 @@ export function loadOf({ node, room }: LoadSender, atUs: number, { count, everyU
  * and are left out. So is a deadline for deliveries, which holds only for the load that the scenario states.
  */
 export function withBurst(given: Case, place: ScriptPlace | undefined, burst: readonly PlannedOperation[]): Case {
-  const { hasDeliveryDeadline: _, ...deadlines } = given.deadlines;
+  const { hasDeliveryDeadline: _, isDeliveryDrawn: __, ...deadlines } = given.deadlines;
   const burstAt = (other: ScriptPlace | undefined) => (isSamePlace(place, other) ? burst : []);
   const operations = [...given.operations.map(asLoad), ...burstAt(undefined)];
   const tests = given.tests.map(({ name, phases }) => ({

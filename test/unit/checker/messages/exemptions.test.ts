@@ -34,10 +34,13 @@ const start: readonly Line[] = [
 
 function checkFiles(files: readonly (readonly object[])[], options: CheckOptions) {
   const recording = new Recording();
+  // Lines with equal times keep their order, as in an export.
+  const inSequence = (line: object) =>
+    'event' in line && line.event === 'options' ? { ...line, sequenced: true } : line;
   for (const [index, lines] of files.entries())
     recording.read(
       `${index}.jsonl`,
-      lines.map((line) => JSON.stringify(line)),
+      [{ event: 'options' }, ...lines].map((line) => JSON.stringify(inSequence(line))),
     );
   expect(recording.errors).toEqual([]);
   return checkHistory(recording, options);
@@ -73,7 +76,7 @@ describe('a fault near a message that is lost at 100 s', () => {
     ['that ends heal.within before', fault(30, 40)],
     ['that begins heal.within later', fault(160, 161)],
   ])('exempts it: %s', (_, lines) => {
-    expect(outcome(atMostOnce, lines, acknowledged(100))).toMatch(/^passed (at-most-once|not-persisted)$/);
+    expect(outcome(atMostOnce, lines, acknowledged(100))).toMatch(/^passed (may-miss|not-persisted)$/);
   });
 
   it.each([
@@ -89,9 +92,10 @@ describe('a fault near a message that is lost at 100 s', () => {
     expect(outcome(atMostOnce, lines, acknowledged(100))).toBe('lost');
   });
 
-  it('leaves it undecided if the program has exited by itself', () => {
+  it('does not exempt it if the program has exited by itself', () => {
     const exit = fault(99, 101, { name: 'exit', node: 'api' });
-    expect(outcome(inMemory, exit, acknowledged(100))).toBe('inconclusive own-exit');
+    expect(outcome(inMemory, exit, acknowledged(100))).toBe('lost');
+    expect(outcome({}, exit, fails(100))).toBe('send-failed');
     expect(outcome(inMemory, fault(90, 91), exit, acknowledged(100))).toBe('passed not-persisted');
   });
 
@@ -110,7 +114,7 @@ describe('an exit of a server', () => {
     ['that is a command', { scope: 'server', node: 'api', name: 'command' }],
   ])('exempts no loss after a fault %s', (_, place) => {
     const exit = fault(99, 101, { name: 'exit', node: 'api' });
-    expect(outcome(inMemory, fault(90, 91, place), exit, acknowledged(100))).toMatch(/ own-exit$/);
+    expect(outcome(inMemory, fault(90, 91, place), exit, acknowledged(100))).toMatch(/^(lost|passed unacknowledged)$/);
   });
 });
 
@@ -119,7 +123,7 @@ describe("an operator's command", () => {
     fault(from, to, { scope: 'server', node, name: 'command' });
 
   it('exempts a tolerated loss on its path, until the path works again', () => {
-    expect(outcome(atMostOnce, command(99, 101), acknowledged(100))).toBe('passed at-most-once');
+    expect(outcome(atMostOnce, command(99, 101), acknowledged(100))).toBe('passed may-miss');
     expect(outcome({}, command(99, 101), acknowledged(100))).toBe('lost');
     expect(outcome(atMostOnce, command(99, 101, 'metrics'), acknowledged(100))).toBe('lost');
     expect(outcome(atMostOnce, command(70, 80), works(90, 'proof'), acknowledged(100))).toBe('lost');
@@ -182,7 +186,7 @@ describe('a message is overdue', () => {
 
   it('even if the client then leaves', () => {
     const missed = [...acknowledged(100), ...at(101, 'a delivered m')];
-    expect(outcome({}, missed, at(150, 'b left'))).toBe('passed left');
+    expect(outcome({}, missed, at(150, 'b left'))).toBe('passed absent');
     expect(outcome({}, missed, at(170, 'b left'))).toBe('late');
   });
 
@@ -229,10 +233,10 @@ describe('a subscription that ends instead of bringing the message', () => {
   it.each([
     ['inconclusive connection-ended', at(101, 'b unsubscribed')],
     ['not-delivered', at(110, 'b unsubscribed')],
-    ['passed not-connected', [...fault(90, 91, { scope: 'client', node: 'b' }), ...at(110, 'b unsubscribed')]],
+    ['passed may-miss', [...fault(90, 91, { scope: 'client', node: 'b' }), ...at(110, 'b unsubscribed')]],
     ['not-delivered', [...fault(109, 111, { scope: 'client', node: 'b' }), ...at(110, 'b unsubscribed')]],
-    ['passed left', at(101, 'b joining in other; b unsubscribed')],
-    ['passed not-subscribed', at(99, 'b unsubscribed')],
+    ['passed absent', at(101, 'b joining in other; b unsubscribed')],
+    ['passed absent', at(99, 'b unsubscribed')],
   ])('is %s', (expected, lines) => {
     expect(outcome(connected, missed, lines)).toBe(expected);
   });
@@ -329,7 +333,7 @@ describe('a job that is sent at 100 s, and repeats at 400 s', () => {
   });
 
   it('is undecided if the log may lack faults', () => {
-    expect(outcomeWith([], { isComplete: false })).toBe('faults-unknown');
+    expect(outcomeWith([], { isComplete: false })).toBe('unknown-fault');
   });
 });
 
@@ -349,14 +353,14 @@ describe('a hold or a load', () => {
 
   it('excuses a refusal', () => {
     expect(outcome({}, underLoad(fails(100)))).toBe('passed refused');
-    expect(outcome({}, fails(100), hold(100.2, 100.4))).toBe('passed contention');
-    expect(outcome({}, fails(100), hold(99, 102), hold(99.2, 99.4))).toBe('passed contention');
+    expect(outcome({}, fails(100), hold(100.2, 100.4))).toBe('passed unacknowledged');
+    expect(outcome({}, fails(100), hold(99, 102), hold(99.2, 99.4))).toBe('passed unacknowledged');
     expect(outcome({}, hold(98, 99), fails(100), hold(102, 103))).toBe('send-failed');
   });
 
   it('excuses a send that has waited in vain only if it is a hold', () => {
     expect(outcome({}, underLoad(timesOut(100)))).toBe('send-failed');
-    expect(outcome({}, underLoad(timesOut(100)), hold(100.2, 100.4))).toBe('passed contention');
+    expect(outcome({}, underLoad(timesOut(100)), hold(100.2, 100.4))).toBe('passed unacknowledged');
   });
 
   it('excuses a refusal that a client with an outbox reports', () => {
@@ -387,7 +391,7 @@ describe('a hold or a load', () => {
 
     it("is allowed only after a refusal of the receiver's own send", () => {
       const refusalOf = (client: string) => underLoad(at(100.2, `${client} broadcast own; own unknown`));
-      expect(outcome(connected, underLoad(acknowledged(100)), refusalOf('b'), missed)).toMatch(/^passed .*reconnected/);
+      expect(outcome(connected, underLoad(acknowledged(100)), refusalOf('b'), missed)).toMatch(/^passed .*may-miss/);
       expect(outcome(connected, underLoad(acknowledged(100)), refusalOf('a'), missed)).toBe('not-delivered');
     });
   });
@@ -430,7 +434,7 @@ describe('a failed send', () => {
   });
 
   it('may find a dead connection long after the fault, but only once', () => {
-    expect(outcome({}, fault(10, 11), fails(1000))).toBe('passed first-attempt');
+    expect(outcome({}, fault(10, 11), fails(1000))).toBe('passed unacknowledged');
     expect(outcome({}, fault(10, 11), fails(1000), fails(1100, 'second'))).toBe('send-failed');
     const steady = Array.from({ length: 40 }, (_, nth) => fails(12 + 2 * nth, `m${nth}`));
     expect(outcome({}, fault(10, 11), ...steady)).toBe('send-failed');
@@ -480,7 +484,7 @@ describe('the ledger', () => {
           message: 'm',
           room: 'general',
           receiver: 'b',
-          reason: 'at-most-once',
+          reason: 'may-miss',
           fault: { name: 'cut', nodes: ['b'], startUs: 9e6, endUs: 11e6 },
         },
       ],

@@ -19,8 +19,8 @@ function check(history: readonly HistoryFact[], kept: readonly string[]) {
   const checker = new MessageChecker({
     guarantees: completeGuarantees({}),
     latencyLimitUs: 0,
-    checksLatency: false,
-    listsAllFaults: true,
+    deadline: 'none',
+    sendersNeedOutcomes: true,
     nameOfNode: String,
     recoveryLimitUs: 0,
     timeOf: () => undefined,

@@ -3,8 +3,9 @@
  * it talks to directly, and all servers that those reach through other servers. Traffic does not pass through other
  * clients.
  */
-import type { NodeId } from '../../contract/index.ts';
-import type { EventOf } from './events.ts';
+import type { NodeId } from '../../../contract/index.ts';
+import type { Clients } from '../clients.ts';
+import type { EventOf } from '../events.ts';
 
 export class Contacts {
   /** The direct contacts of each node. A server lists only other servers, because it may have 100,000 clients. */
@@ -13,9 +14,9 @@ export class Contacts {
   readonly #groups = new Map<NodeId, ReadonlySet<NodeId>>();
   readonly #machineOf: (node: NodeId) => NodeId;
 
-  /** Contacts are tracked per machine. `machineOf` maps a virtual user to the machine that runs it. */
-  constructor(machineOf: (node: NodeId) => NodeId) {
-    this.#machineOf = machineOf;
+  /** Contacts are tracked per machine, which may run many virtual users. */
+  constructor(clients: Clients) {
+    this.#machineOf = (node) => clients.machineOf(node);
   }
 
   add({ scope, node, peer }: EventOf<'contact'>): void {

@@ -1,9 +1,8 @@
 /** Finds the messages that a read of a room's history lacks, and decides which of them it had to return. */
-import type { Guarantees } from '../../contract/index.ts';
-import { deletionOf } from './changes.ts';
-import type { EventOf, HistoryFact } from './events.ts';
-import { descendantsOf } from './order-graph.ts';
-import { type ChangeRecord, type MessageRecord, never, type RoomRecord } from './records.ts';
+import type { Guarantees } from '../../../contract/index.ts';
+import type { EventOf, HistoryFact } from '../events.ts';
+import { descendantsOf } from '../order-graph.ts';
+import { type ChangeRecord, deletionOf, type MessageRecord, never, type RoomRecord } from '../records.ts';
 
 export type Read = Extract<HistoryFact, { type: 'read' }>;
 

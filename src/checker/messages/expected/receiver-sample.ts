@@ -1,11 +1,11 @@
 /**
- * Chooses the receivers that a log still checks after very many violations. A log without `joined` makes each visitor a
+ * Chooses the receivers that are still checked after very many violations. A log without `joined` makes each visitor a
  * member from the start, so 100,000 lines can have 100 million missing deliveries, which all have the same cause.
  */
-import { partitionPoint } from '../../base/lists.ts';
-import type { MessageRecord, Receiver, RoomRecord } from './records.ts';
+import { partitionPoint } from '../../../base/lists.ts';
+import type { MessageRecord, Receiver, RoomRecord } from '../records.ts';
 
-/** Each receiver is checked until a log has so many violated deliveries. They take 0.2 s to check and to describe. */
+/** Each receiver is checked until the history has so many violated deliveries. They take 0.2 s to check and to describe. */
 export const findingsBeforeSample = 30_000;
 
 /** Chooses among the receivers from `index` on, so that each missing message is checked for a receiver that lacks it. */

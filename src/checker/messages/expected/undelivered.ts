@@ -2,7 +2,7 @@
  * Lists the messages of a room that a receiver has not got. A run asks many times per second, so each call visits only
  * the result of the previous call, and the messages that were sent since.
  */
-import type { MessageRecord, Receiver, RoomRecord } from './records.ts';
+import type { MessageRecord, Receiver, RoomRecord } from '../records.ts';
 
 interface Known {
   /** Invariant: the receiver has got all other messages below `messageCount`. No delivery is ever taken back. */

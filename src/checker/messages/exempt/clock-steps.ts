@@ -8,9 +8,9 @@
  * 3. m2 is acknowledged. To that server, m1 looks two days old, and m2 looks new.
  * 4. But if another server with a correct clock has timestamped m2, then m2 looks two days old too.
  */
-import type { NodeId } from '../../contract/index.ts';
+import type { NodeId } from '../../../contract/index.ts';
+import type { Interval, MessageRecord } from '../records.ts';
 import type { Contacts } from './contacts.ts';
-import type { Interval, MessageRecord } from './records.ts';
 
 /** After this clock step, the server's wall clock is ahead by a total of `offsetUs`. */
 interface Reading<Step> {

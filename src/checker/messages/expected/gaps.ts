@@ -1,7 +1,7 @@
 /** Finds the messages that a client never got while it was a member of a room, and the delivery that skipped each. */
-import { defined } from '../../base/assert.ts';
-import { itemAt } from '../../base/lists.ts';
-import { descendantsOf } from './order-graph.ts';
+import { defined } from '../../../base/assert.ts';
+import { itemAt } from '../../../base/lists.ts';
+import { descendantsOf } from '../order-graph.ts';
 import {
   type MessageCheckerOptions,
   type MessageRecord,
@@ -9,7 +9,7 @@ import {
   type Receiver,
   type RoomRecord,
   unranked,
-} from './records.ts';
+} from '../records.ts';
 import type { UndeliveredMessages } from './undelivered.ts';
 
 /** A message that a client never got, and the first later message that it did get (undefined if there is none yet). */
@@ -56,8 +56,7 @@ export class GapFinder {
       return { gaps: [], outsideCount: messages.length - deliveries.size };
     const isAcknowledgedMember = state === 'member' && unacknowledgedJoinUs === undefined;
     const expectsAll = isAcknowledgedMember && joinedSeq < itemAt(messages, 0).sentSeq;
-    const dependsOnlyOnRange = candidates === undefined && this.#options.happensBefore === undefined;
-    if (!expectsAll || !dependsOnlyOnRange) return this.#find(receiver, candidates);
+    if (!expectsAll || candidates !== undefined) return this.#find(receiver, candidates);
     const undelivered = receiver.showsList ? undefined : this.#undelivered;
     const find = () =>
       undelivered ? this.#explain(receiver, undelivered.of(receiver, this.#room)) : this.#find(receiver);
@@ -89,14 +88,13 @@ export class GapFinder {
     receiver: Receiver,
     delivered: readonly MessageRecord[],
   ): readonly Gap[] {
-    const { guarantees, happensBefore } = this.#options;
-    const { order } = guarantees;
+    const { order } = this.#options.guarantees;
     // If no order is claimed, a later message of the same sender does not prove a loss, but is useful in the report.
     const gaps = skippedMessages(delivered, isMissing, order.includes('per-sender') || order.length === 0);
     for (const messages of candidates) {
       for (const message of messages) if (!gaps.has(message) && isMissing(message)) gaps.set(message, undefined);
     }
-    if (happensBefore === undefined && gaps.size > 0) {
+    if (gaps.size > 0) {
       if (order.includes('real-time')) addSkips(gaps, receiver, delivered, 'committedSeq', 'sentSeq');
       if (order.includes('total') && this.#room.applied.length > 0)
         addSkips(gaps, receiver, delivered, 'lastAppliedSeq', 'appliedSeq');
@@ -106,17 +104,12 @@ export class GapFinder {
 
   #find(receiver: Receiver, candidates?: ReadonlySet<MessageRecord>): Missing {
     const room = this.#room;
-    const { deliveries, joinedSeq, leavingSeq, leftSeq } = receiver;
-    const { happensBefore } = this.#options;
+    const { deliveries, joinedSeq, leavingSeq, leftSeq, expectedSeqs } = receiver;
     const delivered = deliveries.messages();
     const following = candidates ?? followingMessages(room, receiver, delivered);
-    const enclosed = happensBefore === undefined ? undefined : enclosedMessages(receiver, delivered);
-    const isAfterJoin = (seq: number) => happensBefore?.(joinedSeq, seq) ?? joinedSeq < seq;
-    const isSentAfterJoin = ({ sentSeq }: MessageRecord) => sentSeq >= 0 && isAfterJoin(sentSeq);
-    const isAmongDeliveries = (message: MessageRecord) => following.has(message) || enclosed?.has(message) === true;
     const isInMembership = (message: MessageRecord) => {
       if (receiver.isPlacedByLog(message)) return joinedSeq < message.appliedSeq && message.appliedSeq < leftSeq;
-      return isSentAfterJoin(message) || isAmongDeliveries(message);
+      return joinedSeq < receiver.expectedFrom(message) || following.has(message);
     };
     const isMissing = (message: MessageRecord) => {
       if (deliveries.has(message) || candidates?.has(message) === false) return false;
@@ -124,7 +117,12 @@ export class GapFinder {
     };
     const sent = candidates ? [] : room.sentBetween(joinedSeq, leavingSeq);
     const applied = candidates ? [] : room.appliedBetween(joinedSeq, leftSeq);
-    const gaps = this.#gapsAmong([sent, applied, following, enclosed ?? []], isMissing, receiver, delivered);
+    const gaps = this.#gapsAmong(
+      [sent, applied, following, expectedSeqs?.keys() ?? []],
+      isMissing,
+      receiver,
+      delivered,
+    );
     // Count the messages of the receiver's membership without relying on `gaps`. If the search above has overlooked a
     // missing message, the delivery counts then do not add up, and an assertion fails.
     const isSentInRange = ({ sentSeq }: MessageRecord) => joinedSeq < sentSeq && sentSeq <= leavingSeq;
@@ -138,21 +136,6 @@ export class GapFinder {
 
 function countOf(messages: readonly MessageRecord[], test: (message: MessageRecord) => boolean): number {
   return messages.reduce((count, message) => count + Number(test(message)), 0);
-}
-
-/**
- * Returns the missing messages that lie between two delivered messages of the same sender. If a receiver got m1 and m3
- * from one sender, it was a member when m2 was sent. That holds even if the log files have no common clock.
- */
-function enclosedMessages({ deliveries }: Receiver, delivered: readonly MessageRecord[]): ReadonlySet<MessageRecord> {
-  const enclosed = new Set<MessageRecord>();
-  const senders = new Set<MessageRecord>();
-  for (const { firstOfSender, previousOfSender } of delivered.toSorted((a, b) => a.index - b.index)) {
-    let each = senders.has(firstOfSender) ? previousOfSender : undefined;
-    for (; each !== undefined && !deliveries.has(each); each = each.previousOfSender) enclosed.add(each);
-    senders.add(firstOfSender);
-  }
-  return enclosed;
 }
 
 /**

@@ -3,31 +3,31 @@
  *
  * - A send that fails within a second of its call is a refusal. A load or a size that the scenario does not state
  *   excuses it, because a healthy service has a rate limit and a size limit.
- * - A send that fails later has waited in vain. A hold or a stated capacity excuses that, and a refusal too.
+ * - A send that fails later has waited in vain. A hold or an overload excuses that, and a refusal too.
  */
-import type { NodeId } from '../../contract/index.ts';
-import type { HistoryPosition } from './events.ts';
-import type { HoldPeriods } from './holds.ts';
-import { type Interval, type MessageCheckerOptions, type MessageRecord, never } from './records.ts';
+import type { NodeId } from '../../../contract/index.ts';
+import type { HistoryPosition } from '../events.ts';
+import { type Interval, type MessageRecord, never } from '../records.ts';
+import type { Disturbance, Disturbances } from './disturbances.ts';
+import { effects } from './disturbances.ts';
 
 /** The client libraries have the same limit. */
 const refusalUs = 1_000_000;
 
 interface ExcusedFailure {
-  readonly reason: 'refused' | 'contention';
+  /** True for a refusal. */
+  readonly cause: Disturbance | true;
   readonly atUs: number;
 }
 
 export class FailedSends {
-  readonly #options: Pick<MessageCheckerOptions, 'wasAtCapacitySince'>;
-  readonly #holds: HoldPeriods;
+  readonly #disturbances: Disturbances;
   readonly #excused = new Map<NodeId | undefined, Map<MessageRecord, ExcusedFailure>>();
   /** For each sender, its latest message that the service may refuse. */
   readonly #lastRefusable = new Map<NodeId | undefined, MessageRecord>();
 
-  constructor(options: Pick<MessageCheckerOptions, 'wasAtCapacitySince'>, holds: HoldPeriods) {
-    this.#options = options;
-    this.#holds = holds;
+  constructor(disturbances: Disturbances) {
+    this.#disturbances = disturbances;
   }
 
   sent(message: MessageRecord): void {
@@ -46,8 +46,8 @@ export class FailedSends {
     this.#add(message, position, atUs - sentUs <= refusalUs);
   }
 
-  excuseOf(message: MessageRecord): ExcusedFailure['reason'] | undefined {
-    return this.#excused.get(message.sender)?.get(message)?.reason;
+  causeOf(message: MessageRecord): ExcusedFailure['cause'] | undefined {
+    return this.#excused.get(message.sender)?.get(message)?.cause;
   }
 
   /** Whether the subscription ended with an excused failure of its own client, which reconnects after a failed send. */
@@ -57,13 +57,13 @@ export class FailedSends {
     return false;
   }
 
-  #add(message: MessageRecord, { seq, atUs = 0 }: HistoryPosition, isRefusal: boolean): void {
+  #add(message: MessageRecord, { atUs = 0 }: HistoryPosition, isRefusal: boolean): void {
     const isRefused = isRefusal && this.#mayRefuse(message, atUs);
-    const isContended = () =>
-      this.#holds.wasActive(message.sentSeq, seq) || this.#options.wasAtCapacitySince?.(message.sentUs ?? 0) === true;
-    if (!isRefused && !isContended()) return;
+    const contention = { effects: effects.contends, age: 'active' } as const;
+    const cause = isRefused || this.#disturbances.find({ message, receivers: [] }, contention);
+    if (cause === undefined) return;
     const ofSender = this.#excused.getOrInsertComputed(message.sender, () => new Map<MessageRecord, ExcusedFailure>());
-    ofSender.set(message, { reason: isRefused ? 'refused' : 'contention', atUs });
+    ofSender.set(message, { cause, atUs });
   }
 
   /** A service may refuse a message by closing the connection, which also fails the other sends of a pipeline. */

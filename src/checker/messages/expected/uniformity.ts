@@ -5,20 +5,20 @@
  * 2. c1 crashes for good, and its packets are lost.
  * 3. No correct client gets m1. They agree with each other, so only uniformity is violated.
  */
-import { defined } from '../../base/assert.ts';
-import type { NodeId } from '../../contract/index.ts';
-import type { Facts } from './exemptions.ts';
-import { type MessageRecord, never, type RoomRecord } from './records.ts';
+import { defined } from '../../../base/assert.ts';
+import type { NodeId } from '../../../contract/index.ts';
+import type { Facts } from '../facts.ts';
+import { type MessageRecord, never, type RoomRecord } from '../records.ts';
 
 /** Whether the message must be delivered only because a client that later crashed permanently had delivered it. */
-export function isExpectedOnlyIfUniform(message: MessageRecord, { clients, guarantees, faults }: Facts): boolean {
+export function isExpectedOnlyIfUniform(message: MessageRecord, { clients, guarantees, disturbances }: Facts): boolean {
   const { sender, firstReceiver, acknowledgedSeq, appliedSeq, wasRead, sentSeq } = message;
   const isOfPeer = clients.isPeer(sender);
   const observer = firstReceiver ?? (isOfPeer ? sender : undefined);
   if (!guarantees.uniform || guarantees.to === 'one' || !clients.isStopped(observer)) return false;
   const [correctReceiver] = clients.correctReceiversOf(message);
   if (correctReceiver !== undefined) return false;
-  if (!guarantees.persisted && faults.mayHaveCrashed(sentSeq) && !isOfPeer) return true;
+  if (!guarantees.persisted && disturbances.hasCrashBetween(sentSeq, never) && !isOfPeer) return true;
   if (appliedSeq !== never || wasRead) return false;
   if (isOfPeer) return clients.isOfCrashedPeer(message) && !clients.dependsOnDisks(message);
   return acknowledgedSeq === never && clients.isStopped(sender);

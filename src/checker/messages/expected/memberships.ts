@@ -1,6 +1,6 @@
 /** Follows the memberships and subscriptions of clients through joins, leaves and restarts. Nothing is checked here. */
-import type { NodeId } from '../../contract/index.ts';
-import type { EventOf, HistoryPosition } from './events.ts';
+import type { NodeId } from '../../../contract/index.ts';
+import type { EventOf, HistoryPosition } from '../events.ts';
 import {
   type MessageCheckerOptions,
   type MessageRecord,
@@ -8,7 +8,7 @@ import {
   type Receiver,
   type RoomRecord,
   Sequence,
-} from './records.ts';
+} from '../records.ts';
 
 export type MemberEvent = EventOf<
   'joined' | 'joining' | 'leaving' | 'left' | 'stuck' | 'subscribed' | 'unsubscribed' | 'resumed'

@@ -1,0 +1,42 @@
+/** Says what each fault can do to a message. The table of exemptions asks for effects, and never for a fault's name. */
+import type { NodeId } from '../../../contract/index.ts';
+import type { EventOf } from '../events.ts';
+import { type Disturbances, effects } from './disturbances.ts';
+
+const { erases, loses, delays, stalls, skews } = effects;
+
+/** A client's exit or reconnect is its reaction to a handler error only within this time. */
+export const handlerReactionUs = 5_000_000;
+
+export function effectsOf(fault: EventOf<'fault'>, disturbances: Disturbances): number {
+  const { name = '', scope, node, needs, atUs = 0 } = fault;
+  // An unlogged fault does not excuse a stated deadline, because no log could then show a late message.
+  if (fault.assumption === 'unlogged') return erases | loses | stalls;
+  if (name === 'wrong-clocks') return skews;
+  if (name === 'command') return loses;
+  if (fault.onlyDelays) return delays | stalls;
+  const isExit = name === 'exit' && node !== undefined;
+  if (isExit && !explainsExit(disturbances, { node, isClient: scope === 'client', needs }, atUs)) return 0;
+  const isOfClock = fault.stepUs !== undefined || name.startsWith('clock-');
+  return loses | delays | stalls | (scope === 'crash' ? erases : 0) | (isOfClock ? skews : 0);
+}
+
+export interface ExitingProgram {
+  readonly node: NodeId;
+  readonly isClient: boolean;
+  /** The servers that a server depends on, including itself. Default: all that it has reached. */
+  readonly needs?: readonly NodeId[] | undefined;
+}
+
+/**
+ * Whether a recent fault explains this program's exit. A fault explains the exit of the program that it hits, and of
+ * programs that depend on that program. A client depends on every server that its traffic has reached. A server never
+ * depends on a client or on a client's link.
+ */
+export function explainsExit(disturbances: Disturbances, program: ExitingProgram, atUs: number): boolean {
+  const { node, isClient, needs } = program;
+  const faults = disturbances.near(node, atUs).filter((fault) => fault.effects & delays);
+  if (isClient) return faults.length > 0 || disturbances.hadHandlerError(node, atUs - handlerReactionUs, atUs);
+  const isNeeded = (server: NodeId | undefined) => server === undefined || (needs?.includes(server) ?? true);
+  return faults.some((fault) => fault.scope !== 'client' && (isNeeded(fault.node) || fault.peers?.some(isNeeded)));
+}
