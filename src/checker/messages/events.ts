@@ -209,5 +209,29 @@ export type HistoryEvent = HistoryFact & HistoryPosition;
 
 export type EventOf<Type extends HistoryEvent['type']> = HistoryEvent & { readonly type: Type };
 
+export type MemberEvent = EventOf<
+  'joined' | 'joining' | 'leaving' | 'left' | 'stuck' | 'subscribed' | 'unsubscribed' | 'resumed'
+>;
+
+/** A disturbance that is no fault, or a fact about a fault. */
+export type Circumstance = EventOf<
+  | 'hold-started'
+  | 'hold-ended'
+  | 'node-overloaded'
+  | 'final-crash'
+  | 'room-reachable'
+  | 'outside-model'
+  | 'inside-model'
+  | 'first-packet'
+  | 'lost-power'
+>;
+
+/** The events about the environment of the clients. */
+export type EnvironmentEvent =
+  Circumstance | EventOf<'peer' | 'node-described' | 'server-retired' | 'contact' | 'fault' | 'recovered'>;
+
+/** The events that are not about a message. */
+export type NodeEvent = EnvironmentEvent | MemberEvent | EventOf<'stopped' | 'disconnected' | 'read-failed'>;
+
 /** An event that shows that a node has a message. */
 export type Receipt = EventOf<'applied' | 'delivered' | 'listed' | 'read'>;

@@ -18,12 +18,12 @@ import { AnomalyReporter } from './anomaly-reporter.ts';
 import { isChange, type Version, versionBeginningWith, versionWith } from './changes.ts';
 import { Clients } from './clients.ts';
 import { DeclaredLosses } from './declared-losses.ts';
-import type { EventOf, HistoryEvent, HistoryPosition, Receipt } from './events.ts';
+import type { EnvironmentEvent, EventOf, HistoryEvent, HistoryPosition, MemberEvent, Receipt } from './events.ts';
 import { Disturbances } from './exempt/disturbances.ts';
 import { effectsOf } from './exempt/effects.ts';
 import { FailedSends } from './exempt/failed-sends.ts';
 import { handlerErrorsOf } from './exempt/table.ts';
-import { changeMembership, type MemberEvent, receiverOf, restartClient } from './expected/memberships.ts';
+import { changeMembership, receiverOf, restartClient } from './expected/memberships.ts';
 import type { ReadGaps } from './expected/reads.ts';
 import { withdrawCommits } from './expected/uniformity.ts';
 import type { Facts } from './facts.ts';
@@ -191,15 +191,6 @@ export class MessageChecker {
       case 'compared':
         this.#compared(event);
         break;
-      case 'node-described':
-        this.#clients.descriptions.set(event.node, event);
-        break;
-      case 'server-retired':
-        this.#clients.retiredServersUs.set(event.node, event.atUs);
-        break;
-      case 'peer':
-        this.#clients.peers.add(event.node);
-        break;
       case 'restarted':
         this.#restarted(event);
         break;
@@ -208,26 +199,6 @@ export class MessageChecker {
         break;
       case 'disconnected':
         this.#checkOverdue(event);
-        break;
-      case 'fault':
-        this.#faultStarted(event);
-        break;
-      case 'recovered':
-        this.disturbances.endFault(event);
-        break;
-      case 'hold-started':
-      case 'hold-ended':
-      case 'node-overloaded':
-      case 'final-crash':
-      case 'room-reachable':
-      case 'outside-model':
-      case 'inside-model':
-      case 'first-packet':
-      case 'lost-power':
-        this.disturbances.record(event);
-        break;
-      case 'contact':
-        this.disturbances.contacts.add(event);
         break;
       case 'declared-lost':
         this.#declareLost(event);
@@ -238,9 +209,30 @@ export class MessageChecker {
       case 'stored':
         this.#noted(event);
         break;
-      default:
+      case 'joined':
+      case 'joining':
+      case 'leaving':
+      case 'left':
+      case 'stuck':
+      case 'subscribed':
+      case 'unsubscribed':
+      case 'resumed':
         this.#membershipChanged(event);
+        break;
+      default:
+        this.#recordEnvironment(event);
     }
+  }
+
+  /** Records a fact about nodes or disturbances. No such event is a violation. */
+  #recordEnvironment(event: EnvironmentEvent): void {
+    if (event.type === 'peer') this.#clients.peers.add(event.node);
+    else if (event.type === 'node-described') this.#clients.descriptions.set(event.node, event);
+    else if (event.type === 'server-retired') this.#clients.retiredServersUs.set(event.node, event.atUs);
+    else if (event.type === 'contact') this.disturbances.contacts.add(event);
+    else if (event.type === 'fault') this.#faultStarted(event);
+    else if (event.type === 'recovered') this.disturbances.endFault(event);
+    else this.disturbances.record(event);
   }
 
   #faultStarted(event: EventOf<'fault'>): void {

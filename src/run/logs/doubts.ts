@@ -131,7 +131,7 @@ export class Doubts {
     const { guarantees } = this.#settings;
     const keepsAcknowledged = guarantees.persisted && !allowsMissedMessages(guarantees);
     if (Number.isFinite(committedSeq)) return this.#causeOfUnknownFaults;
-    if (outcome === 'unknown') return 'failed-send';
+    if (outcome === 'unknown') return this.#recording.files.length > 1 ? 'fault-elsewhere' : 'failed-send';
     return keepsAcknowledged ? 'no-outcome' : this.#causeOfUnknownFaults;
   }
 

@@ -3,7 +3,7 @@
  * flight for at most the latency limit. The order of lines is further evidence, and the only one without a clock.
  */
 
-import { itemAt, partitionPoint } from '../../base/lists.ts';
+import { itemAt } from '../../base/lists.ts';
 import {
   type DeliveryPath,
   effects,
@@ -24,8 +24,8 @@ export interface LogLimits {
 /** In this share at each end of a file, messages may overtake each other at will. A busy system has many in flight. */
 const edgeShare = 0.1;
 
-/** Without a clock, a client that leaves may lack the messages of this many rounds. */
-const maxRoundsInFlight = 5;
+/** Without a clock, a client that leaves may lack this many of the last messages. */
+const maxInFlightAtLeave = 5;
 
 /** The newest messages that a receiver, or all consumers of a queue, got. The first two are events of sends. */
 interface Progress {
@@ -79,8 +79,8 @@ export class LogEnds {
   }
 
   /**
-   * Whether the message had to arrive before the receiver left. Without a clock, that is so if the room has gone on for
-   * several rounds, unless the client has crashed. In one round, a message is sent after the last one has arrived.
+   * Whether the message had to arrive before the receiver left. Without a clock, only its last few messages are in
+   * flight, unless the client has crashed.
    */
   isDueByLeave(message: MessageRecord, receiver: Receiver): boolean {
     const recording = this.#recording;
@@ -88,13 +88,7 @@ export class LogEnds {
     if (recording.files.length > 1 || !Number.isFinite(leavingSeq) || message.sentSeq <= joinedSeq) return false;
     if (recording.hasClock) return this.isDueBy({ message, receivers: [receiver] }, leavingSeq);
     if (recording.kindOf(leavingSeq) === 'stopped') return false;
-    const { messages } = message.room;
-    let latest: MessageRecord | undefined = message;
-    for (let round = 0; round < maxRoundsInFlight && latest !== undefined; round++) {
-      const arrivedSeq: number = Number.isFinite(latest.committedSeq) ? latest.committedSeq : latest.sentSeq;
-      latest = messages[partitionPoint(messages, ({ sentSeq }) => sentSeq <= arrivedSeq)];
-    }
-    return latest !== undefined && latest.sentSeq < leavingSeq;
+    return (message.room.messages[message.index + maxInFlightAtLeave]?.sentSeq ?? leavingSeq) < leavingSeq;
   }
 
   isSentLongAgo(message: MessageRecord): boolean {

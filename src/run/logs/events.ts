@@ -1,5 +1,5 @@
 /** Translates one line of a recording (a parsed log) to an event of the message checker. */
-import type { HistoryEvent } from '../../checker/index.ts';
+import type { HistoryEvent, NodeEvent } from '../../checker/index.ts';
 import type { Recording } from './recording.ts';
 
 /** The `seq` of events that the log implies, and that happened before its first line. */
@@ -18,13 +18,6 @@ export function eventAt(recording: Recording, seq: number): HistoryEvent {
       return { type: 'sent', node, room: room(), message: message(), content, ...recording.marksOf(seq), seq, atUs };
     case 'applied':
       return { type, node, room: room(), message: message(), content, seq, atUs };
-    case 'peer':
-    case 'stopped':
-    case 'disconnected':
-    case 'first-packet':
-    case 'lost-power':
-    case 'server-retired':
-      return { type, node, seq, atUs };
     case 'delivered':
       return {
         type,
@@ -44,25 +37,6 @@ export function eventAt(recording: Recording, seq: number): HistoryEvent {
       return { type, message: message(), seq, atUs };
     case 'restarted': // `durable`: the client still knows which messages it has delivered.
       return { type, node, isDurable: recording.detailsOf<typeof type>(seq).durable, seq, atUs };
-    case 'fault': // `scope` is what the fault hits, such as a client or the network.
-    case 'recovered':
-      return { type, node: node < 0 ? undefined : node, ...faultOf(recording, seq), seq, atUs };
-    case 'hold-started':
-    case 'hold-ended':
-    case 'node-overloaded':
-    case 'final-crash':
-      return { type, seq, atUs };
-    case 'room-reachable':
-      return { type, node, room: room(), sinceUs: usOf(recording.detailsOf<typeof type>(seq).sinceMs), seq, atUs };
-    case 'node-described': {
-      const { machine, user, stateless } = recording.detailsOf<typeof type>(seq);
-      const numberOf = (name?: string | number) => (name === undefined ? undefined : recording.nodes.numberOf(name));
-      return { type, node, machine: numberOf(machine), user: numberOf(user), isStateless: stateless, seq, atUs };
-    }
-    case 'contact': {
-      const { scope, peer } = recording.detailsOf<typeof type>(seq);
-      return { type, scope, node, peer: recording.nodes.numberOf(peer), seq, atUs };
-    }
     case 'declared-lost':
       return { type, messages: recording.detailsOf<typeof type>(seq).messages.map(String), seq, atUs };
     case 'exempt': // The node need not get the message.
@@ -89,6 +63,42 @@ export function eventAt(recording: Recording, seq: number): HistoryEvent {
       return { type, node, room: room(), ...listChangeOf(recording, seq), seq, atUs };
     case 'read':
       return { type, node, room: room(), ...readOf(recording, seq), seq, atUs };
+    default:
+      return nodeEventAt(recording, { type, seq, atUs });
+  }
+}
+
+/** Translates a line that is about nodes or disturbances, and names no message. */
+function nodeEventAt(recording: Recording, { type, seq, atUs }: Pick<NodeEvent, 'type' | 'seq' | 'atUs'>): NodeEvent {
+  const node = recording.nodeOf(seq);
+  const room = () => recording.rooms.textOf(recording.roomOf(seq));
+  switch (type) {
+    case 'peer':
+    case 'stopped':
+    case 'disconnected':
+    case 'first-packet':
+    case 'lost-power':
+    case 'server-retired':
+      return { type, node, seq, atUs };
+    case 'fault': // `scope` is what the fault hits, such as a client or the network.
+    case 'recovered':
+      return { type, node: node < 0 ? undefined : node, ...faultOf(recording, seq), seq, atUs };
+    case 'hold-started':
+    case 'hold-ended':
+    case 'node-overloaded':
+    case 'final-crash':
+      return { type, seq, atUs };
+    case 'room-reachable':
+      return { type, node, room: room(), sinceUs: usOf(recording.detailsOf<typeof type>(seq).sinceMs), seq, atUs };
+    case 'node-described': {
+      const { machine, user, stateless } = recording.detailsOf<typeof type>(seq);
+      const numberOf = (name?: string | number) => (name === undefined ? undefined : recording.nodes.numberOf(name));
+      return { type, node, machine: numberOf(machine), user: numberOf(user), isStateless: stateless, seq, atUs };
+    }
+    case 'contact': {
+      const { scope, peer } = recording.detailsOf<typeof type>(seq);
+      return { type, scope, node, peer: recording.nodes.numberOf(peer), seq, atUs };
+    }
     default:
       return { type, node, room: room(), seq, atUs };
   }

@@ -7,6 +7,7 @@ import {
   faultsWithoutEnd,
   type HistoryEvent,
   type MessageCopy,
+  type NodeEvent,
 } from '../../checker/index.ts';
 import type { NodeId } from '../../contract/index.ts';
 import { formatHistory } from '../../scenario/values/history.ts';
@@ -62,13 +63,6 @@ function lineOf(event: HistoryEvent, nameOf: ExportedRun['nameOf']): WrittenLine
       };
     case 'applied':
       return { event: event.type, node: nameOf(event.node), room: event.room, ...idAndBodyOf(event) };
-    case 'peer':
-    case 'stopped':
-    case 'disconnected':
-    case 'first-packet':
-    case 'lost-power':
-    case 'server-retired':
-      return { event: event.type, node: nameOf(event.node) };
     case 'delivered':
       return {
         event: event.type,
@@ -105,6 +99,37 @@ function lineOf(event: HistoryEvent, nameOf: ExportedRun['nameOf']): WrittenLine
       return { event: event.type, message: event.message };
     case 'restarted': // `durable`: the client still knows which messages it has delivered.
       return { event: event.type, node: nameOf(event.node), durable: event.isDurable };
+    case 'expected':
+      throw new Error('only a log has expected messages');
+    case 'declared-lost':
+      return { event: event.type, messages: [...event.messages] };
+    case 'exempt': // The node need not get the message.
+    case 'stored':
+      return { event: event.type, node: nameOf(event.node), message: event.message };
+    case 'read':
+      return {
+        event: event.type,
+        node: nameOf(event.node),
+        room: event.room,
+        messages: event.items.map(idAndBodyOf),
+        extent: event.extent,
+        startLine: firstEventLine + event.startedSeq,
+        beyondHead: event.beyondHead?.slice(),
+      };
+    default:
+      return nodeLineOf(event, nameOf);
+  }
+}
+
+function nodeLineOf(event: NodeEvent, nameOf: ExportedRun['nameOf']): WrittenLine {
+  switch (event.type) {
+    case 'peer':
+    case 'stopped':
+    case 'disconnected':
+    case 'first-packet':
+    case 'lost-power':
+    case 'server-retired':
+      return { event: event.type, node: nameOf(event.node) };
     case 'fault':
       return {
         event: event.type,
@@ -123,8 +148,6 @@ function lineOf(event: HistoryEvent, nameOf: ExportedRun['nameOf']): WrittenLine
       const [machine, user] = [event.machine, event.user].map((node) => (node === undefined ? node : nameOf(node)));
       return { event: event.type, node: nameOf(event.node), machine, user, stateless: event.isStateless };
     }
-    case 'expected':
-      throw new Error('only a log has expected messages');
     case 'node-overloaded':
     case 'final-crash':
     case 'hold-started':
@@ -132,21 +155,6 @@ function lineOf(event: HistoryEvent, nameOf: ExportedRun['nameOf']): WrittenLine
       return { event: event.type };
     case 'contact':
       return { event: event.type, scope: event.scope, node: nameOf(event.node), peer: nameOf(event.peer) };
-    case 'declared-lost':
-      return { event: event.type, messages: [...event.messages] };
-    case 'exempt': // The node need not get the message.
-    case 'stored':
-      return { event: event.type, node: nameOf(event.node), message: event.message };
-    case 'read':
-      return {
-        event: event.type,
-        node: nameOf(event.node),
-        room: event.room,
-        messages: event.items.map(idAndBodyOf),
-        extent: event.extent,
-        startLine: firstEventLine + event.startedSeq,
-        beyondHead: event.beyondHead?.slice(),
-      };
     default:
       return { event: event.type, node: nameOf(event.node), room: event.room };
   }

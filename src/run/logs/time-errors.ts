@@ -47,10 +47,9 @@ function earlyDeliveryError(recording: Recording, seq: number, sentSeq: number):
   const earlyMs = (timeUsOf(sentSeq) - timeUsOf(seq)) / 1_000;
   const location = { ...recording.locationOf(seq), column: 1 };
   const name = quoteValue(recording.messages.textOf(recording.messageOf(sentSeq)));
-  const when = earlyMs === 0 ? 'at the same time as, but above,' : `${earlyMs} ms before`;
   return errorAt(
     location,
-    `line ${location.line} delivers message ${name} ${when} its broadcast in line ${recording.locationOf(sentSeq).line}`,
+    `line ${location.line} delivers message ${name} ${earlyMs} ms before its broadcast in line ${recording.locationOf(sentSeq).line}`,
     'if the lines come from several clocks, pass one file for each machine; otherwise log `broadcast` before the send',
   );
 }

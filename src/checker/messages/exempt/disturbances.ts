@@ -7,7 +7,7 @@ import { assert } from '../../../base/assert.ts';
 import { itemAt, partitionPoint } from '../../../base/lists.ts';
 import type { MessageId, NodeId, RoomId } from '../../../contract/index.ts';
 import type { Clients } from '../clients.ts';
-import type { Assumption, EventOf, FaultPlace, HistoryEvent, HistoryPosition } from '../events.ts';
+import type { Assumption, Circumstance, EventOf, FaultPlace, HistoryEvent, HistoryPosition } from '../events.ts';
 import { type Interval, type MessageCheckerOptions, type MessageRecord, never, type Receiver } from '../records.ts';
 import { ClockSteps } from './clock-steps.ts';
 import { Contacts } from './contacts.ts';
@@ -91,6 +91,7 @@ export class Disturbances {
   #activeHoldCount = 0;
   /** Stands for each fault that the history may lack, so it fits any place and time. */
   #unlogged: Disturbance | undefined;
+  #hasAssumedEnds = false;
   /** These two are keyed by client and room. */
   readonly #reachableSinceUs = new Map<string, number>();
   readonly #outsideModel = new Set<string>();
@@ -141,6 +142,7 @@ export class Disturbances {
     const faults = this.#listFor(event);
     assert((faults.at(-1)?.startSeq ?? -1) <= event.seq, 'faults are recorded in order');
     faults.push(fault);
+    this.#hasAssumedEnds ||= assumption === 'no-end';
     if (name !== 'wrong-clocks') this.faultCount++;
     if (name !== 'exit') this.#activeCount++;
     if (scope === 'crash') this.crashes.push(fault);
@@ -189,15 +191,23 @@ export class Disturbances {
    * preferred to an assumed one.
    */
   find(path: DeliveryPath, query: Query): Disturbance | undefined {
+    const shown = this.#findNearest(path, query, undefined);
+    if (shown !== undefined) return shown;
+    const endless = this.#hasAssumedEnds ? this.#findNearest(path, query, 'no-end') : undefined;
+    return endless ?? (query.effects & (this.#unlogged?.effects ?? 0) ? this.#unlogged : undefined);
+  }
+
+  #findNearest(path: DeliveryPath, query: Query, assumption: Assumption | undefined): Disturbance | undefined {
     const { beforeSeq = never, byUs = never, where, isTooLate } = query;
     const { sentSeq, sentUs } = path.message;
     // The search visits each peer, and each poll makes it for each pending delivery.
-    if (query.effects === effects.erases && this.crashes.length === 0) return this.#unlogged;
+    if (query.effects === effects.erases && this.crashes.length === 0) return undefined;
     const clients = this.#clientsOn(path);
     const fits = (each: Disturbance) => {
       if ((each.effects & query.effects) === 0 || each.startSeq >= beforeSeq || (each.startUs ?? 0) > byUs)
         return false;
-      if (where?.(each) === false || !this.#isOnPath(each, path.message, clients)) return false;
+      if (each.assumption !== assumption || where?.(each) === false || !this.#isOnPath(each, path.message, clients))
+        return false;
       return this.#hasAge(each, query.age, path);
     };
     const candidates: (Disturbance | undefined)[] = [];
@@ -205,16 +215,14 @@ export class Disturbances {
       const firstLater = partitionPoint(list, ({ startSeq }) => startSeq < sentSeq);
       candidates.push(scan(list, firstLater - 1, -1, fits), scan(list, firstLater, 1, fits));
     }
-    const distanceOf = ({ startUs = 0, endUs = 0, endSeq, assumption }: Disturbance) => {
-      if (assumption !== undefined) return Number.MAX_SAFE_INTEGER;
+    const distanceOf = ({ startUs = 0, endUs = 0, endSeq }: Disturbance) => {
       if (sentUs === undefined) return Number(endSeq < sentSeq);
       return endSeq < sentSeq ? sentUs - endUs : Math.max(0, startUs - sentUs);
     };
-    const nearest = candidates
+    return candidates
       .filter((each) => each !== undefined)
       .sort((a, b) => distanceOf(a) - distanceOf(b))
       .find(({ startUs }) => !isTooLate?.(startUs));
-    return nearest ?? (query.effects & (this.#unlogged?.effects ?? 0) ? this.#unlogged : undefined);
   }
 
   /** Returns all disturbances with one of these effects on the path, at any time. */
@@ -374,18 +382,6 @@ export class Disturbances {
     return scope === 'client' || origins.some((origin) => this.contacts.hasReached(origin, node));
   }
 }
-
-export type Circumstance = EventOf<
-  | 'hold-started'
-  | 'hold-ended'
-  | 'node-overloaded'
-  | 'final-crash'
-  | 'room-reachable'
-  | 'outside-model'
-  | 'inside-model'
-  | 'first-packet'
-  | 'lost-power'
->;
 
 function everywhere(name: string, effects: number, { seq, atUs }: HistoryPosition): Disturbance {
   return { name, effects, scope: 'server', startSeq: seq, startUs: atUs, endSeq: never, endUs: undefined };

@@ -1,6 +1,6 @@
 /** Follows the memberships and subscriptions of clients through joins, leaves and restarts. Nothing is checked here. */
 import type { NodeId } from '../../../contract/index.ts';
-import type { EventOf, HistoryPosition } from '../events.ts';
+import type { EventOf, HistoryPosition, MemberEvent } from '../events.ts';
 import {
   type MessageCheckerOptions,
   type MessageRecord,
@@ -9,10 +9,6 @@ import {
   type RoomRecord,
   Sequence,
 } from '../records.ts';
-
-export type MemberEvent = EventOf<
-  'joined' | 'joining' | 'leaving' | 'left' | 'stuck' | 'subscribed' | 'unsubscribed' | 'resumed'
->;
 
 /** `changedUs` is the time at which the client last asked to join or leave any room. */
 export function changeMembership(

@@ -207,6 +207,47 @@ describe('a message is overdue', () => {
   });
 });
 
+describe('a fault without an end', () => {
+  const open = (place: object = {}) => fault(50, 51, { scope: 'network', ...place }).slice(0, 1);
+
+  it('exempts a loss soon after it', () => {
+    expect(outcome(atMostOnce, open(), acknowledged(100))).toBe('passed may-miss');
+  });
+
+  it('leaves a later loss in doubt, unless it is permanent', () => {
+    const { verdict, questions } = check(atMostOnce, open(), acknowledged(1000));
+    expect([verdict, questions[0]?.remedy]).toEqual(['inconclusive', expect.stringContaining('log `recovered`')]);
+    expect(outcome(atMostOnce, open({ permanent: true }), acknowledged(1000))).toBe('passed may-miss');
+  });
+});
+
+describe('an error of a handler', () => {
+  const error = (seconds: number) =>
+    fault(seconds, seconds, { scope: 'client', node: 'b', onlyDelays: true, failedMessage: 'm' });
+  const again = (seconds: number) => at(seconds, 'b delivered m');
+
+  it('explains one further delivery of its message', () => {
+    expect(outcome({}, works(100, 'm'), error(101), again(102))).toBe('passed handler-error');
+    expect(outcome({}, works(100, 'm'), error(101), again(102), again(103))).toBe('duplicated');
+    expect(outcome({}, works(100, 'm'), error(101), again(102), error(102.5), again(103))).toBe('passed handler-error');
+  });
+});
+
+describe('an overload', () => {
+  const overload = (seconds: number): Line[] => [{ event: 'node-overloaded', time: seconds * 1000 }];
+
+  it('excuses a send that fails within its second, and no loss', () => {
+    expect(outcome({}, overload(99.5), fails(100))).toBe('passed unacknowledged');
+    expect(outcome({}, overload(98.5), fails(100))).toBe('send-failed');
+    expect(outcome(atMostOnce, overload(99.5), acknowledged(100))).toBe('lost');
+  });
+
+  it('restarts heal.within, and exempts no deadline', () => {
+    expect(outcome({}, acknowledged(100), overload(150), arrives(200))).toBe('passed');
+    expect(outcome(withinASecond, acknowledged(100), overload(100.5), arrives(102))).toBe('late');
+  });
+});
+
 describe('a stated latency', () => {
   it.each([
     ['the log ends', { isUnfinished: true }, (seconds: number) => at(seconds, 'c joined')],
@@ -244,11 +285,15 @@ describe('a subscription that ends instead of bringing the message', () => {
 
 describe('a complete log is no pass', () => {
   it('if a member joins again instead of getting a message', () => {
-    expect(outcome({}, acknowledged(100), at(101, 'a delivered m; b joined'))).toBe('inconclusive rejoined');
+    expect(check({}, acknowledged(100), at(101, 'a delivered m; b joined')).questions).toMatchObject([
+      { remedy: 'log `left`' },
+    ]);
   });
 
   it('if a member never subscribes', () => {
-    expect(outcome(connected, at(50, 'c joined'), works(100, 'm'))).toBe('inconclusive never-subscribed');
+    expect(check(connected, at(50, 'c joined'), works(100, 'm')).questions).toMatchObject([
+      { remedy: 'log `subscribed` or `left`' },
+    ]);
   });
 });
 
@@ -529,8 +574,8 @@ describe('the longest outage', () => {
 it('a silent member in a file of its own leaves acknowledged messages undecided', () => {
   const sender = [...at(0, 'a joined'), ...acknowledged(1), ...at(2, 'a delivered m')];
   const files = [sender, at(0, 'b joined; b delivered m'), at(0, 'c joined')];
-  expect(checkFiles(files, { isComplete: true }).counts.ledger.undecidedLosses).toEqual([
-    { message: 'm', room: 'general', receiver: 'c', reason: 'no-common-clock', fault: null },
+  expect(checkFiles(files, { isComplete: true }).questions).toMatchObject([
+    { reason: expect.stringMatching(/^c never delivered m .*several files/) },
   ]);
 });
 

@@ -4,6 +4,56 @@ const almost =
   'c1 c2 c3 c4 c5 connect to g1; c6 connects to g2; c1 broadcasts a; s1 s2 s3 apply a at 1; c1 learns a acknowledged; c1 c2 deliver a at 1';
 const connected = 'c1 c2 c3 c4 c5 connect to g1; c6 connects to g2';
 
+const stated = { isDeadlineStated: true };
+
+/** c1 sends the message now. It is committed after `commitMs`, and c1 and c2 get it then. */
+const committed = (id: string, position: number, commitMs = 0) =>
+  `c1 broadcasts ${id}; waits ${commitMs}; s1 s2 s3 apply ${id} at ${position}; c1 learns ${id} acknowledged
+   c1 c2 deliver ${id} at ${position}`;
+
+const backlog = `${connected}; severs g1 from c3; ${committed('a', 1)}; ${committed('b', 2)}; waits 20000; mends`;
+
+describeHistories(
+  'a stated deadline',
+  ['late'],
+  [
+    rejects('late', 'a slow commit', `${connected}; ${committed('a', 1, 6000)}; c3 delivers a at 1`, stated),
+    accepts('a slow commit without one', `${connected}; ${committed('a', 1, 4000)}; waits 4000; c3 delivers a at 1`),
+    rejects(
+      'late',
+      'a queue that moves all the time',
+      `${almost}; ${committed('b', 2)}; waits 3000; c3 delivers a at 1; waits 3000; c3 delivers b at 2`,
+      stated,
+    ),
+    accepts(
+      'a commit that waits for a quorum',
+      `${connected}; s2 s3 crash; c1 broadcasts a; waits 60000; s2 s3 boot; waits 4000; s1 s2 s3 apply a at 1
+       c1 learns a acknowledged; c1 c2 c3 deliver a at 1`,
+      stated,
+    ),
+    accepts(
+      'a commit that waits for its sender',
+      `${connected}; severs c1 from g1; c1 broadcasts a; waits 60000; mends; waits 4000; s1 s2 s3 apply a at 1
+       c1 learns a acknowledged; c1 c2 c3 deliver a at 1`,
+      stated,
+    ),
+    accepts(
+      'a catch-up that advances, and a message behind it',
+      `${backlog}; waits 1000; ${committed('c', 3)}; waits 3000; c3 delivers a at 1; waits 4000; c3 delivers b at 2
+       waits 4000; c3 delivers c at 3`,
+      stated,
+    ),
+    rejects('late', 'a catch-up that stalls', `${backlog}; c3 delivers a at 1; waits 6000; c3 delivers b at 2`, stated),
+    rejects(
+      'late',
+      'a lag that no longer shrinks',
+      `${backlog}; waits 1000; ${committed('c', 3)}; ${committed('d', 4)}; ${committed('e', 5)}; c3 delivers a b at 1
+       waits 4000; c3 delivers c at 3; waits 4000; c3 delivers d at 4; waits 4000; c3 delivers e at 5`,
+      stated,
+    ),
+  ],
+);
+
 describeHistories(
   'latency',
   ['late'],

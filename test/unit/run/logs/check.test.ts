@@ -235,10 +235,9 @@ describe('a recorded history', () => {
       expect(counts.violated).toEqual({ lost: 1 });
     });
 
-    it('tells a subscription that ended from one that had not begun', () => {
+    it('expects no message before a subscription begins, or when it ends', () => {
       expect(check('b joined', send(1), 'b subscribed', send(2), 'b unsubscribed').exempted).toEqual([
-        { kind: 'lost', reason: 'not-subscribed', count: 1 },
-        { kind: 'lost', reason: 'left', count: 1 },
+        { kind: 'lost', reason: 'absent', count: 2 },
       ]);
     });
   });
@@ -248,7 +247,9 @@ describe('a recorded history', () => {
       checkLogs([lines.join('\n')], { guarantees: { to: 'connected' } }).verdict;
     const [missed, next] = ['a broadcast 1\n1 acknowledged', 'a broadcast 2\nb delivered 2'];
     expect(verdictOf('b subscribed', 'b unsubscribed', missed, 'b subscribed', next)).toBe('passed');
-    expect(verdictOf('b subscribed', missed, next, 'b unsubscribed')).toBe('failed');
+    expect(verdictOf('b subscribed', missed, next, 'b unsubscribed')).toBe('inconclusive');
+    const complete = ['b joined', 'b subscribed', missed, next, 'b unsubscribed'].join('\n');
+    expect(checkLogs([complete], { guarantees: { to: 'connected' }, isComplete: true }).verdict).toBe('failed');
   });
 });
 

@@ -54,7 +54,7 @@ describe('a message that reached nobody', () => {
     ['is given up after a fault', `${lost}; ${crash}; m2 unknown`, 'passed'],
     ['meets a fault, in a log with acknowledgements', `${lost}; m1 acknowledged; ${crash}`, 'passed'],
     ['meets a fault, in a log without them', `${lost}; ${crash}`, /log `acknowledged`/],
-    ['meets a fault of its own file', `${sent(1, 2)}; ${crash}; m2 unknown | ${got('b', 1)}`, 'passed'],
+    ['meets a fault of its own file', `${sent(1, 2)}; ${crash}; m2 unknown | ${got('b', 1)}`, /join the files/],
     ['meets a fault of another file', `${sent(1, 2)}; m2 unknown | ${got('b', 1)}; ${crash}`, /join the files/],
     ['is in a complete log', `a joined; b joined; ${lost}`, 'failed', { isComplete: true }],
     ['is a job', `${toB(1)}; ${sent(2)}`, /log `acknowledged`/, queue],
@@ -73,10 +73,25 @@ describe('a client that leaves', () => {
     ['lacks a message of the last second', timed(100, lacksLast), 'passed'],
     ['has waited for a minute', timed(20_000, lacksLast), /^b never delivered m2.*before the client left/],
     ['lacks most messages', `${lacksMost}; b left`, /before the client left/],
+    [
+      'lacks 6 after 200',
+      `${toBoth(1, 200)}; ${sent(201, 206)}; ${got('a', 201, 206)}; b left`,
+      /before the client left/,
+    ],
+    ['lacks 5 after 1', `${toBoth(1)}; ${sent(2, 6)}; ${got('a', 2, 6)}; b left`, 'passed'],
     ['has crashed, and lacks most messages', `${lacksMost}; b stopped`, 'passed'],
     ['lacks a message that nobody delivered', `${toBoth(1)}; ${sent(2)}; a left; b left`, /log `acknowledged`/],
     ['joins again, and catches up', `${lacksMost}; b joined; ${got('b', 2, 9)}`, 'passed'],
     ['joins again, and does not catch up', `${lacksMost}; b joined`, /log `left`/],
+  ]);
+});
+
+describe('a sender that never receives', () => {
+  const talk = 'a broadcast m1; b delivered m1; b broadcast m2; b delivered m2';
+  table([
+    ['lacks the messages of another', talk, /^a never delivered m2.*log `joined` for each client that receives/],
+    ['is the only sender', toB(1), 'passed'],
+    ['has no line `joined`, unlike the others', `b joined; ${talk}`, 'passed'],
   ]);
 });
 

@@ -202,7 +202,7 @@ describe('the report', () => {
     const last = lines(200, (nth) => line('delivered', `c${nth}`, 'm199'));
     const log = [...early, ...missed, ...last, ...ends, ...late];
     const [, count] =
-      /Affects +at least (\d+) messages/.exec(await textOf(log, '--set', 'guarantees.to=connected')) ?? [];
+      /Affects +at least (\d+) messages/.exec(await textOf(log, '--set', 'guarantees.to=subscribed')) ?? [];
     expect(Number(count)).toBeGreaterThanOrEqual(199);
     expect(Number(count)).toBeLessThan(249);
   });

@@ -11,7 +11,7 @@ function permutations<Item>(items: readonly Item[]): Item[][] {
 }
 
 const late = '2020 bob delivered m1; 0 ann broadcast m1; 10 ann delivered m1';
-const healthy = `200 ann broadcast m2; 205 m2 acknowledged; 100 bob broadcast m1; 105 m1 acknowledged;
+const healthy = `200 ann broadcast m2; 205 m2 acknowledged; 100 ann broadcast m1; 105 m1 acknowledged;
   110 cy delivered m1; 210 cy delivered m2`;
 const deadline = { latencyMs: 500 };
 
@@ -44,6 +44,30 @@ describe('one file with a time on each line', () => {
     expect(checkTimed(`5 b delivered m2; 5 b delivered m1; ${sent}`).verdict).toBe('failed');
   });
 
+  it('takes no order from equal times at different nodes', () => {
+    const ann = '5 ann delivered m1; 5 ann broadcast m3; 9 ann delivered m2; 9 ann delivered m3';
+    const bob = '0 bob broadcast m1; 5 bob broadcast m2; 9 bob delivered m1; 9 bob delivered m2; 9 bob delivered m3';
+    const overtaken = (log: string) => log.replaceAll(/delivered m([12])/g, (_, nth) => `delivered m${3 - nth}`);
+    const cy = '0 cy broadcast m1; 5 m1 acknowledged; 9 cy delivered m2; 9 cy delivered m1';
+    const di = '5 di broadcast m2; 9 di delivered m2; 9 di delivered m1';
+    for (const log of [`${cy}; ${di}`, `${di}; ${cy}`, `${ann}; ${bob}`, '7 b delivered m; 7 a broadcast m'])
+      expect(checkTimed(log).verdict, log).toBe('passed');
+    expect(checkTimed(`${cy}; ${di.replace('5 di', '6 di')}`).verdict).toBe('failed');
+    expect(checkTimed(overtaken(`${ann}; ${bob}`)).verdict).toBe('failed');
+  });
+
+  it('keeps the causes of an answer that is sent at the time of its question', () => {
+    const bot = '0 a broadcast q; 5 bot delivered q; 5 bot broadcast r; 9 bot delivered r';
+    const { findings } = checkTimed(`${bot}; 9 a delivered r; 9 a delivered q`, { guarantees: { order: 'causal' } });
+    expect(findings).toMatchObject([{ check: 'causal-order' }]);
+  });
+
+  it('doubts the loss of a message that is sent at the time of a join', () => {
+    const others = '0 a joined; 6 a delivered m';
+    for (const tie of ['5 b joined; 5 a broadcast m', '5 a broadcast m; 5 b joined'])
+      expect(checkTimed(`${others}; ${tie}`, { isComplete: true }).questions[0]?.reason).toContain('same time');
+  });
+
   it('keeps the line numbers of the file', () => {
     const [finding] = checkTimed(late, deadline).findings;
     expect([finding?.at?.line, finding?.lines.map(({ line }) => line)]).toEqual([1, [2, 3, 1]]);
@@ -73,7 +97,6 @@ describe('one file with a time on each line', () => {
   it.each([
     ['100 a broadcast m; 60 b delivered m', 'line 2 delivers message "m" 40 ms before its broadcast in line 1'],
     ['60 b delivered m; 100 a broadcast m', 'line 1 delivers message "m" 40 ms before its broadcast in line 2'],
-    ['7 b delivered m; 7 a broadcast m', 'at the same time as, but above, its broadcast in line 2'],
     ['9 a broadcast m; 8 {"event":"listed","node":"b","messages":["m"]}', 'line 2 delivers message "m" 1 ms before'],
   ])('is refused if a delivery precedes its broadcast: %s', (log, message) => {
     expect(findTimeError(sortedRecording(linesOf(log)), {})).toMatchObject({
