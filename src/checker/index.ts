@@ -18,8 +18,8 @@ export { MessageChecker } from './messages/message-checker.ts';
 export { minOutageUs, type Outage } from './messages/outages.ts';
 export { type Exemption, type ExemptionReason, exemptionReasons, exemptions } from './messages/reasons.ts';
 export {
-  type Claims,
   deadlineRules,
+  type HistoryClaims,
   type MessageRecord,
   nameOfMessage,
   type Receiver,

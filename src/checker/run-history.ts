@@ -25,7 +25,7 @@ import type { Disturbance } from './messages/exempt/disturbances.ts';
 import type { Read, ReadGaps } from './messages/expected/reads.ts';
 import type { Pending } from './messages/findings.ts';
 import { MessageChecker } from './messages/message-checker.ts';
-import { type Claims, type MessageCheckerOptions, type MessageRecord, never } from './messages/records.ts';
+import { type HistoryClaims, type MessageCheckerOptions, type MessageRecord, never } from './messages/records.ts';
 import type { CheckerFacts } from './run-facts.ts';
 import { SentBytes } from './sent-bytes.ts';
 
@@ -53,7 +53,7 @@ interface MembershipRequest {
 
 export class RunHistory implements Property {
   readonly checker: MessageChecker;
-  readonly claims: Claims;
+  readonly claims: HistoryClaims;
   readonly eventTimes = new EventTimes();
   /**
    * The latest complete final read of each reader and room, with its pages joined. These reads are not checked until

@@ -7,7 +7,7 @@
 import { defined } from '../base/assert.ts';
 import { itemAt } from '../base/lists.ts';
 import { masked, type Secrets } from '../base/secrets.ts';
-import type { Claims } from '../checker/index.ts';
+import type { HistoryClaims } from '../checker/index.ts';
 import type { MessageId, NodeId } from '../contract/index.ts';
 import type { Case, Scenario } from '../scenario/index.ts';
 import type { Checkpoints, EndReason, ProgramFacts, SimNode, SimNodeSpec, Simulator } from '../simulator/index.ts';
@@ -25,7 +25,7 @@ import type { NameOf, Trace } from './trace.ts';
 export interface RunDetails extends Pick<RunResult, 'digest' | 'events' | 'virtualUs' | 'deliveries' | 'tests'> {
   /** The system joined with the case. */
   readonly scenario: Scenario;
-  readonly claims: Claims;
+  readonly claims: HistoryClaims;
   readonly end: EndReason;
   /** The resource of the real machine that the run has used up, if any. Not masked. */
   readonly exhaustedResource: string | undefined;

@@ -25,7 +25,7 @@ export const unranked = -(2 ** 30);
 export const deadlineRules = ['none', 'from-send', 'while-reachable', 'from-commit'] as const;
 
 /** What the system claims. An exported history has all of this in its first line. */
-export interface Claims {
+export interface HistoryClaims {
   readonly guarantees: Guarantees;
   /** Whether the model is crash-stop: no server returns from a crash. */
   readonly isCrashStop?: boolean;
@@ -42,7 +42,7 @@ export interface Claims {
   readonly sendersNeedOutcomes: boolean;
 }
 
-export interface MessageCheckerOptions extends Claims {
+export interface MessageCheckerOptions extends HistoryClaims {
   /** Called for each first delivery to a member, except for probe messages and old messages that a new member loads. */
   readonly onLatency?: ((latencyUs: number, sentUs: number) => void) | undefined;
   /** Set to false to turn off the run-length encoding of deliveries. The findings are the same. Default: true. */

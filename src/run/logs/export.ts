@@ -2,9 +2,9 @@
 
 import { defined } from '../../base/assert.ts';
 import {
-  type Claims,
   type EventOf,
   faultsWithoutEnd,
+  type HistoryClaims,
   type HistoryEvent,
   type MessageCopy,
   type NodeEvent,
@@ -15,7 +15,7 @@ import type { WrittenLine } from './line.ts';
 
 export interface ExportedRun {
   readonly events: readonly HistoryEvent[];
-  readonly claims: Claims;
+  readonly claims: HistoryClaims;
   readonly isFinished: boolean;
   nameOf(node: NodeId): string;
 }

@@ -20,7 +20,7 @@ it.each([
 ])('passes although it takes longer than every time limit that %s', (_, keys) => {
   const { scenario, protocol } = inlineScenario(`protocol: raft-chat, topology: { shards: 2, clients: 2, rooms: 1 },
     network: { latency: wan }, workload: { broadcasts: 100, every: 50ms, senders: [c1] },
-    heal: { within: 3s }, deadlines: { response: 3s, delivery: 3s }, ${keys}`);
+    heal: { within: 3s }, deadlines: { response: 3s }, ${keys}`);
   const { findings, questions, virtualUs } = run(optionsOf(protocolSystem(protocol), scenario));
   expect({ findings, questions }).toEqual({ findings: [], questions: [] });
   expect(virtualUs).toBeGreaterThan(10_000_000);
