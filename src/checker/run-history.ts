@@ -121,6 +121,7 @@ export class RunHistory implements Property {
       lastOverloadUs: facts.lastOverloadUs,
       wasAtCapacitySince: facts.wasAtCapacitySince,
       latencyLimitUs: deadlines.deliveryUs,
+      percentiles: deadlines.percentiles,
       listsAllFaults: true,
       storesMessages: (node) => !hasReplicas || nodes[node]?.role === 'replica',
       clientsResubscribe: true,

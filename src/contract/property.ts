@@ -27,6 +27,14 @@ export interface Deadlines {
   readonly responseUs: number;
   /** The limit for delivering a message, and for establishing a requested connection. */
   readonly deliveryUs: number;
+  /** In ascending order, and never empty. */
+  readonly percentiles?: readonly PercentileDeadline[];
+}
+
+/** At least `percent` of all deliveries, such as 99.9, must take no longer than the limit. */
+export interface PercentileDeadline {
+  readonly percent: number;
+  readonly limitUs: number;
 }
 
 /** Packets from any node of `from` to any node of `to` are lost, held or delayed. */

@@ -8,6 +8,7 @@ import { titleOf } from './block.ts';
 import { questionFacts } from './checked-facts.ts';
 import { exemptedLines, guaranteesText } from './finding.ts';
 import { pluralize, shortDuration } from './format.ts';
+import { percentileLines } from './latency.ts';
 import { type FindingBlock, fact, type Summary } from './summary.ts';
 
 export function checkSummary(checked: CheckResult, files: readonly string[]): Summary {
@@ -16,13 +17,14 @@ export function checkSummary(checked: CheckResult, files: readonly string[]): Su
   // Without a finding, an undecided message is under `Open` or `Unchecked`.
   const states = verdict === 'failed' ? ['tolerated', 'undecided'] : ['tolerated'];
   const exempted = counts.exempted.filter(({ reason }) => states.includes(exemptions[reason].state));
+  const isTimed = spanUs !== null && (deadlineUs !== null || Boolean(counts.percentiles?.length));
   const figures = [
     ...(findings.length === 0 ? [] : [pluralize(findings.length, 'finding')]),
     pluralize(nodes, 'node'),
     pluralize(messages, 'message'),
     pluralize(deliveries, 'delivery', 'deliveries'),
     // Times in seconds would be read as milliseconds, and meet any deadline. A span that is too short shows that.
-    ...(deadlineUs === null || spanUs === null ? [] : [`in a log that spans ${shortDuration(spanUs)}`]),
+    ...(isTimed ? [`in a log that spans ${shortDuration(spanUs)}`] : []),
   ];
   const atLeast = counts.isLowerBound ? 'at least ' : '';
   const deadline = deadlineUs === null || spanUs === null ? '' : `, within ${shortDuration(deadlineUs)}`;
@@ -30,7 +32,11 @@ export function checkSummary(checked: CheckResult, files: readonly string[]): Su
     findings: findings.map((finding) => blockOfLog(finding, guarantees, atLeast)),
     counts: [],
     facts: [
-      ...fact('Checked', [guaranteesText(guarantees) + deadline, ...exemptedLines(exempted, atLeast)]),
+      ...fact('Checked', [
+        guaranteesText(guarantees) + deadline,
+        ...percentileLines(counts.percentiles),
+        ...exemptedLines(exempted, atLeast),
+      ]),
       ...fact('Skipped', skippedLinesOf(checked)),
       ...fact('Unchecked', skippedChecks, 'warning'),
       ...questionFacts(checked),

@@ -7,6 +7,7 @@ import { changeKinds, completeGuarantees, findingKinds } from '../contract/index
 import type { Counters } from '../search/totals/counters.ts';
 import { exemptedLines, guaranteesText, undeliveredLines } from './finding.ts';
 import { formatCount, pluralize, shortDuration } from './format.ts';
+import { checkedPercentiles, percentileLines } from './latency.ts';
 import { testedModelLines } from './model-text.ts';
 
 /** Lists the guarantees. `isVerbose` adds the fault model, the missing deliveries, and the checks of the final reads. */
@@ -14,7 +15,11 @@ export function checkedLines(counters: Counters, isVerbose = true): string[] {
   const { deliveryDeadlineUs, ledger } = counters.checked;
   // Under `chaos`, each seed may have its own deadline.
   const deadline = `delivery within ${rangeText(deliveryDeadlineUs)} unless a fault delays it`;
-  const claims = [...guaranteesLines(counters), ...(deliveryDeadlineUs.min === null ? [] : [deadline])];
+  const claims = [
+    ...guaranteesLines(counters),
+    ...(deliveryDeadlineUs.min === null ? [] : [deadline]),
+    ...percentileLines(checkedPercentiles(counters.checked)),
+  ];
   if (!isVerbose) return claims;
   return [
     ...claims,
@@ -27,17 +32,20 @@ export function checkedLines(counters: Counters, isVerbose = true): string[] {
 
 /** Lists the assumptions, exemptions and omitted checks that weaken a pass. */
 export function gapLines(counters: Counters): string[] {
-  const { reliableNodes, versions } = counters.checked;
+  const { reliableNodes, versions, uncheckedPercentiles } = counters.checked;
   const notUpgraded = versions.first.filter((group) => !versions.next.includes(group));
   return [
     ...(reliableNodes.length === 0 ? [] : [`assumed never to fail: ${reliableNodes.join(', ')}`]),
     ...(notUpgraded.length === 0 ? [] : [`the next version never ran on any ${notUpgraded.map(nounOf).join(' or ')}`]),
     ...exemptedLines(exemptedOf(counters).filter((exempted) => !isNotExpected(exempted))),
     ...(hasPassed(counters) ? finalReadsGaps(counters) : []),
+    ...(uncheckedPercentiles === 0 ? [] : [percentilesGap]),
     ...saturationGaps(counters),
     ...uncheckedEntryLines(counters),
   ];
 }
+
+const percentilesGap = 'not checked: the percentiles of `deadlines.delivery`, which need a scenario without `chaos`';
 
 function saturationGaps({ checked: { saturatedGroups } }: Counters): string[] {
   return saturatedGroups.map(

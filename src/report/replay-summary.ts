@@ -12,8 +12,15 @@ import {
   nameOfEntry,
   occursIn,
 } from '../judge/index.ts';
+import { faultsOf } from '../scenario/index.ts';
 import type { Changes } from '../search/failures/changes.ts';
-import { type Counterexample, describeRung, type ExplainedFailure, type Failure } from '../search/failures/failure.ts';
+import {
+  type Counterexample,
+  describeRung,
+  type ExplainedFailure,
+  type Failure,
+  missesPercentile,
+} from '../search/failures/failure.ts';
 import type { RecheckChoices } from '../search/failures/recheck.ts';
 import type { Replay } from '../search/failures/replay.ts';
 import { boundsOf, type PassedBounds, type TriedVariation } from '../search/failures/variations.ts';
@@ -217,8 +224,10 @@ export function shrinkSummary(
   };
 }
 
-function outcomeOfShrink({ counterexample, bisection, sharedRunDigest, case: given }: Failure): string {
+function outcomeOfShrink({ counterexample, bisection, sharedRunDigest, finding, case: given }: Failure): string {
   const { tests, workload } = given;
+  if (missesPercentile(finding))
+    return `it has ${pluralize(faultsOf(given).length, 'fault')}, and keeps all its messages, because a percentile counts them all`;
   if (counterexample === undefined && bisection !== undefined)
     return `partly shrunk to ${describeRung({ size: bisection.size, count: bisection.failsWith })}`;
   if (counterexample === undefined && sharedRunDigest !== undefined)

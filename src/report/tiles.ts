@@ -7,12 +7,13 @@ import { describeKey } from '../checker/index.ts';
 import { type Check, messageChecks } from '../checker/messages/checks.ts';
 import type { FindingKey } from '../contract/finding-key.ts';
 import { type Guarantees, guaranteeValues, withoutImpliedClaims } from '../contract/guarantees.ts';
+import type { Deadlines } from '../contract/index.ts';
 import { type Finding, isCoverageGap, type Judgement } from '../judge/verdict.ts';
 import type { CheckResult } from '../run/logs/check.ts';
 import type { Counters } from '../search/totals/counters.ts';
 import { persistedGaps } from './checked-lines.ts';
 import { shortDuration } from './format.ts';
-import { percentWithinDeadline } from './latency.ts';
+import { checkedPercentiles, percentileClaims, percentWithinDeadline } from './latency.ts';
 
 const names = ['ordered', 'exactly-once', 'all-or-nothing', 'persisted', 'on time'] as const;
 
@@ -56,17 +57,18 @@ export function tilesOf(judgement: Judgement, counters: Counters): readonly Tile
       ...judgement,
       guarantees: first,
       failedChecks,
-      punctuality: punctualityOf(counters),
+      punctuality: withPercentiles(checkedPercentiles(counters.checked), punctualityOf(counters)),
       gapOf: (name) => gapOfRuns(name, counters),
     }),
   );
 }
 
 export function tilesOfLog(checked: CheckResult): readonly Tile[] {
-  const { deadlineUs } = checked;
+  const { deadlineUs, counts } = checked;
+  const ofEach = deadlineUs === null ? undefined : `within ${shortDuration(deadlineUs)}, unless a fault delays it`;
   return allTilesOf({
     ...checked,
-    punctuality: deadlineUs === null ? undefined : `within ${shortDuration(deadlineUs)}, unless a fault delays it`,
+    punctuality: withPercentiles(counts.percentiles, ofEach),
     gapOf: (name) => gapOfLog(name, checked),
   });
 }
@@ -161,6 +163,10 @@ function gapOfLog(name: TileName, { persistence, messages, partlyChecked }: Chec
   if (name === 'persisted' && persistence !== 'tested') return 'not tested';
   if (name === 'ordered' && messages < 2) return 'not tested: one message';
   return partlyChecked.map(tileOfProperty).includes(name) ? 'checked only in part; see Unchecked' : undefined;
+}
+
+function withPercentiles(percentiles: Deadlines['percentiles'], ofEach: string | undefined): string | undefined {
+  return [percentileClaims(percentiles), ofEach ?? []].flat().join('; ') || undefined;
 }
 
 function punctualityOf({ checked: { deliveryDeadlineUs }, deliveriesByDeadline }: Counters): string | undefined {

@@ -220,6 +220,8 @@ export interface RunResult extends Judgement {
   readonly versions?: { readonly first: readonly string[]; readonly next: readonly string[] };
   /** The scenario's `deadlines.delivery`, if it is stated and was checked. */
   readonly deliveryDeadlineUs: number | null;
+  /** Set if the scenario has percentiles as deadlines, but `chaos` has drawn this run. */
+  readonly hasUncheckedPercentiles?: true;
   /** How many messages were sent and acknowledged, how many showed each anomaly, and the longest outage. */
   readonly counts: MessageCounts;
   /** Whether the run tested that messages survive a restart, or why not. */

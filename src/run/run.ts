@@ -116,6 +116,7 @@ function resultOf(options: RunOptions, execution: Execution): RunResult {
     ...reliableNodesOf(execution),
     ...(system.nextVersion && { versions: versionsOf(execution) }),
     deliveryDeadlineUs: execution.latencies.deadlineUs,
+    ...(scenario.isDrawn && options.system.scenario.deadlines.percentiles && { hasUncheckedPercentiles: true }),
     persistence,
     ...(found.uncheckedDurability > 0 && { uncheckedDurability: found.uncheckedDurability }),
     ...(phases.saturatedGroups.length > 0 && { saturatedGroups: phases.saturatedGroups }),
@@ -140,7 +141,7 @@ function resultOf(options: RunOptions, execution: Execution): RunResult {
     sometimes: sometimesCounts,
     unreachedCoveragePoints: coveragePoints.filter((name) => !sometimesCounts.has(name)),
     outsideModel: damage?.exceededBy ?? [],
-    ...latencyAndLoadOf(execution),
+    ...latencyAndLoadOf(execution, counts),
     reconnects: { count: reconnectTimes.count, ...reconnectTimes.durationsUs.percentiles },
     skippedChecks: checker.skippedChecks,
     isDrawn: scenario.isDrawn === true,
@@ -273,13 +274,16 @@ function rejectBrokenClient(result: RunResult, execution: Execution, { isFirstSt
   if (hasLoggedIn || isFirstStart !== false) throw new ProgramSetupError(mistake, execution);
 }
 
-function latencyAndLoadOf({ latencies, loads, linkOutages, checker, simulator }: Execution) {
+function latencyAndLoadOf(
+  { latencies, loads, linkOutages, checker, simulator }: Execution,
+  counts: RunResult['counts'],
+) {
   const endUs = simulator.nowUs;
   const { busiestNode, series: load } = loads.measure(endUs);
   const ofLinks = linkOutages.periods((id) => simulator.node(id).name);
   const faults = faultBandsOf([...checker.messages.faults.periods(), ...ofLinks], endUs);
   return {
-    latencyUs: latencies.percentiles(),
+    latencyUs: latencies.percentiles(counts.percentiles),
     deliveriesByDeadline: latencies.byDeadline,
     busiestNode,
     series: { endUs, faults, latency: latencies.series(), load },

@@ -18,6 +18,7 @@ import {
 import { faultsOf, isRecordedOperation, operationsOf } from './actions.ts';
 import { type Case, findBrokenInvariant } from './case.ts';
 import { checkChanges } from './check-changes.ts';
+import { percentilesOf, percentilesSchema, printPercentiles, withPercentiles } from './deadlines.ts';
 import { decisionSchema } from './decision-schema.ts';
 import { type LatencyPlan, type LinkPlan, type NetworkPlan, type RegionPlan, rolePairs } from './environment.ts';
 import { printAtLeast } from './faults/print.ts';
@@ -47,6 +48,7 @@ export function printCase(given: Case): Data {
     model: { ...model, lost },
     deadlines: { response: formatDuration(deadlines.responseUs), delivery: formatDuration(deadlines.deliveryUs) },
     'checks-delivery-deadline': deadlines.hasDeliveryDeadline,
+    'delivery-percentiles': printPercentiles(deadlines.percentiles, formatDuration),
     heal: { within: formatDuration(heal.withinUs), mode: heal.mode },
     'final-reads': finalReads.crash ? finalReads : undefined,
     topology: printTopology(topology),
@@ -199,6 +201,7 @@ const caseKeys = mapping({
   model: sections.model,
   deadlines: sections.deadlines,
   'checks-delivery-deadline': flag().optional(),
+  'delivery-percentiles': percentilesSchema.optional(),
   heal: sections.heal,
   'final-reads': sections['final-reads'],
   topology: sizesSchema.prefault({}),
@@ -230,11 +233,12 @@ export const caseSchema: z.ZodType<Case> = caseKeys.transform((input, context) =
     addIssue(context, { problem: 'a case lists the numbers of its senders in `senders`' }, ['workload', 'senders']);
     return z.NEVER;
   }
+  const deadlines = withPercentiles(input.deadlines, percentilesOf(input['delivery-percentiles']));
   const parsed: Case = {
     seed: input.seed,
     guarantees: completeGuarantees(input.guarantees),
     model: completeModel(input.model),
-    deadlines: { ...input.deadlines, ...(input['checks-delivery-deadline'] && { hasDeliveryDeadline: true }) },
+    deadlines: { ...deadlines, ...(input['checks-delivery-deadline'] && { hasDeliveryDeadline: true }) },
     heal,
     finalReads: input['final-reads'],
     topology,

@@ -1,6 +1,7 @@
 /** The claims that `tutti check --set` takes: the keys of a scenario that also apply to a recorded log. */
 
-import type { StatedGuarantees } from '../contract/index.ts';
+import type { Deadlines, StatedGuarantees } from '../contract/index.ts';
+import { statesDeliveryLimit } from './deadlines.ts';
 import { InputError } from './errors.ts';
 import { checkGuarantees } from './guarantees.ts';
 import { applyOverrides } from './overrides.ts';
@@ -14,12 +15,13 @@ import { mapping } from './values/fields.ts';
 export interface Claims {
   readonly guarantees: StatedGuarantees;
   readonly deliveryUs: number | undefined;
+  readonly percentiles: Deadlines['percentiles'];
   readonly healWithinUs: number | undefined;
 }
 
 const claimsSchema = mapping({ guarantees: sections.guarantees, deadlines: sections.deadlines, heal: sections.heal });
 
-const claimKey = /^(guarantees(\.\w+)?|deadlines\.delivery|heal\.within)(=|$)/;
+const claimKey = /^(guarantees(\.\w+)?|deadlines\.delivery(\.[\w.]+)?|heal\.within)(=|$)/;
 
 /** @throws InputError for another key, a wrong value, or guarantees that contradict each other. */
 export function parseClaims(settings: readonly string[]): Claims {
@@ -42,7 +44,8 @@ export function parseClaims(settings: readonly string[]): Claims {
   if (contradictions.length > 0) throw new InputError(contradictions);
   return {
     guarantees,
-    deliveryUs: source.has(['deadlines']) ? deadlines.deliveryUs : undefined,
+    deliveryUs: statesDeliveryLimit(source) ? deadlines.deliveryUs : undefined,
+    percentiles: deadlines.percentiles,
     healWithinUs: source.has(['heal']) ? heal.withinUs : undefined,
   };
 }

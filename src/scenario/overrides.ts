@@ -20,6 +20,9 @@ export function applyOverrides(source: SourceDocument, settings: readonly string
   return settings.flatMap((setting) => applyOverride(source, setting) ?? []);
 }
 
+/** A dot, except for the one in the key `p99.9`. */
+const keySeparator = /(?<!^deadlines\.delivery\.p\d+)\./;
+
 function applyOverride(source: SourceDocument, setting: string): ScenarioError | undefined {
   const split = setting.indexOf('=');
   // Without `=`, the text after the path may still be a secret.
@@ -35,11 +38,11 @@ function applyOverride(source: SourceDocument, setting: string): ScenarioError |
 
   const path: (string | number)[] = [];
   let node = source.nodeAt(path);
-  for (const segment of pathText.split('.')) {
+  for (const segment of pathText.split(keySeparator)) {
     if (path.length > 0) {
       const parent = node;
       node = source.nodeAt(path);
-      if (isEmpty(node)) {
+      if (isEmpty(node) || isPlainDeadlineOfFile(path, node)) {
         node = source.document.createNode({});
         source.setOrigin(node, origin);
         setChild(parent, lastOf(path), node);
@@ -51,7 +54,9 @@ function applyOverride(source: SourceDocument, setting: string): ScenarioError |
         return errorHere(`"${path.join('.')}" has no entry ${segment}`, `it has ${entries}, counted from 0`);
       }
     } else if (!isMap(node)) {
-      return errorHere(`"${path.join('.')}" is ${quoteValue(node?.toJS(source.document))}: it has no "${segment}"`);
+      const key = path.join('.');
+      const remedy = key === 'deadlines.delivery' ? `beside percentiles, set that limit as ${key}.max` : undefined;
+      return errorHere(`"${key}" is ${quoteValue(node?.toJS(source.document))}: it has no "${segment}"`, remedy);
     }
     path.push(isSeq(node) ? Number(segment) : segment);
   }
@@ -88,6 +93,11 @@ function readValue(text: string, origin: string): Node | ScenarioError {
 
 function setChild(parent: Node | undefined, segment: string | number, value: Node): void {
   if (isMap(parent) || isSeq(parent)) parent.set(segment, value);
+}
+
+/** `--set deadlines.delivery.p99=1s` replaces the file's `delivery: 1s`, but not the value of another `--set`. */
+function isPlainDeadlineOfFile(path: Path, node: Node | undefined): boolean {
+  return path.join('.') === 'deadlines.delivery' && !isMap(node) && Boolean(node?.range);
 }
 
 function isEmpty(node: Node | undefined): boolean {

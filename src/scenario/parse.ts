@@ -9,6 +9,7 @@ import { checkKeysOfSystem, checkPrograms, checkProgramsOrProtocol } from './che
 import { checkSections } from './checks.ts';
 import { addServices, type ComposeReader } from './compose/merge.ts';
 import type { Translation } from './compose/translate.ts';
+import { statesDeliveryLimit } from './deadlines.ts';
 import { errorAt, type ScenarioError, type SourceLocation, sortErrors } from './errors.ts';
 import { faultSchema } from './faults/index.ts';
 import { checkGuarantees, withRetention } from './guarantees.ts';
@@ -110,7 +111,7 @@ export function parseScenario(
   const network = expandProgramsInRegions(whole.data.network, programs);
   const topology = resolveMembers(stated.topology, stated.programs);
   const workload = resolveSenders(whole.data.workload, stated.programs, topology.clients);
-  const hasDeliveryDeadline = source.has(['deadlines', 'delivery']);
+  const hasDeliveryDeadline = statesDeliveryLimit(source);
   const deadlines = { ...whole.data.deadlines, ...(hasDeliveryDeadline && { hasDeliveryDeadline: true as const }) };
   return {
     scenario: {
@@ -140,7 +141,10 @@ export function parseScenario(
 
 function statedKeysOf(source: Source): ReadonlySet<string> {
   const keysIn = (section: string) => source.keysAt([section]).map((key) => `${section}.${key}`);
-  return new Set(source.keysAt([]).flatMap((section) => [section, ...keysIn(section)]));
+  const keys = new Set(source.keysAt([]).flatMap((section) => [section, ...keysIn(section)]));
+  // With only percentiles, `chaos` still draws the limit for single deliveries.
+  if (!statesDeliveryLimit(source)) keys.delete('deadlines.delivery');
+  return keys;
 }
 
 interface ReadContent {

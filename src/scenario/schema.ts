@@ -2,8 +2,8 @@
 
 import type { z } from 'zod';
 import { inputLimits } from '../base/limits.ts';
-import type { Deadlines } from '../contract/index.ts';
 import { chaosSchema } from './chaos.ts';
+import { deadlinesSchema, timeLimit } from './deadlines.ts';
 import { clocksSchema, diskSchema, limitsSchema, networkSchema } from './environment.ts';
 import { atLeastsSchema, expectSchema, sometimesSchema } from './expect.ts';
 import { faultClasses, faultSchema } from './faults/index.ts';
@@ -42,25 +42,6 @@ export function seedError(seed: string): string | undefined {
   const { noun, pattern } = seedForm;
   return pattern.test(seed) ? undefined : `expected ${noun}, found ${quoteValue(seed)}`;
 }
-
-function timeLimit(defaultText: string, description: string) {
-  return quantity(duration)
-    .refine((us) => us > 0, 'expected more than 0s')
-    .prefault(defaultText)
-    .describe(description);
-}
-
-const deadlinesSchema = mapping({
-  response: onlyFor(
-    'protocols',
-    'remove this key; for programs, heal.within sets how long to wait for a response',
-    timeLimit('5s', 'Longest time without a response to a broadcast or an earlier request, while no fault interferes.'),
-  ),
-  delivery: timeLimit(
-    '5s',
-    'Maximum time for a connected client to get its next message, and for a client to connect. For programs, it is checked only if the scenario sets it.',
-  ),
-}).transform((input): Deadlines => ({ responseUs: input.response, deliveryUs: input.delivery }));
 
 const healSchema = mapping({
   within: timeLimit(

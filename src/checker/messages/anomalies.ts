@@ -189,6 +189,8 @@ export class Anomalies {
   }
 
   #causeOf({ check, message, seq = never }: Anomaly): Anomaly | undefined {
+    // A percentile is about all deliveries, and its message is only an example.
+    if (check === 'percentile') return undefined;
     const causeKinds = causesOfKinds[messageChecks[check].kind] ?? [];
     const candidates = causeKinds.flatMap((kind) => this.#violated.get(kind)?.get(message.id)?.[0] ?? []);
     return candidates.find((cause) => {
@@ -205,7 +207,7 @@ export class Anomalies {
  */
 function claimOf({ check }: Anomaly): string {
   const { kind } = messageChecks[check];
-  return kind === 'out-of-order' || repeatedKinds.has(kind) ? check : kind;
+  return kind === 'out-of-order' || check === 'percentile' || repeatedKinds.has(kind) ? check : kind;
 }
 
 function probesLast(a: Anomaly, b: Anomaly): number {

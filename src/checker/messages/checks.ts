@@ -86,6 +86,11 @@ export const messageChecks = {
     rule: 'a read lacks no message that was acknowledged or delivered before it began',
   },
   late: { property: 'bounded-latency', kind: 'late', rule: 'a message arrives in time, unless a fault delays it' },
+  percentile: {
+    property: 'bounded-latency',
+    kind: 'late',
+    rule: 'a stated share of all deliveries arrives in time, whatever the faults',
+  },
   overdue: { property: 'liveness', kind: 'late', rule: 'after each fault, messages flow again within heal.within' },
   unresolved: { property: 'liveness', kind: 'unresolved', rule: 'a sender learns the outcome of each message' },
   'send-failed': {

@@ -1,5 +1,7 @@
 /** The output of the message checker: findings and counts. The code in `src/judge` turns them into a verdict. */
+
 import type { FindingKind, MessageId, Violation, ViolationDetails } from '../../contract/index.ts';
+import type { PercentileDeadline } from '../../contract/property.ts';
 import type { ExemptionReason } from './exemptions.ts';
 import type { Ledger } from './ledger.ts';
 import type { Outage } from './outages.ts';
@@ -31,6 +33,14 @@ export interface ExemptedCount {
   readonly count: number;
 }
 
+export interface PercentileResult extends PercentileDeadline {
+  /** The exact numbers of deliveries. A delivery at the limit is `within`. */
+  readonly within: number;
+  readonly after: number;
+  /** The exact percentile if it exceeds the limit. Null if the deadline is met. */
+  readonly missedUs: number | null;
+}
+
 /** These counts include the probe messages that tutti sends to test recovery. */
 export interface MessageCounts {
   readonly sent: number;
@@ -40,6 +50,8 @@ export interface MessageCounts {
   readonly ledger: Ledger;
   /** The longest time after a fault in which a receiver got none of the messages sent to it. Null if at most 1 s. */
   readonly longestOutage: Outage | null;
+  /** Set if percentiles are stated as deadlines. Probe messages do not count here. */
+  readonly percentiles?: readonly PercentileResult[];
   /** Set if a room had so many missing deliveries that counting them stopped. */
   readonly isLowerBound?: true;
 }

@@ -35,6 +35,7 @@ import { MessageStore } from './message-store.ts';
 import { OrderCheck } from './order.ts';
 import { OutageMeter } from './outages.ts';
 import { checkPendingEntries } from './pending-entries.ts';
+import { PercentileCheck } from './percentiles.ts';
 import { PersistenceEvidence } from './persistence.ts';
 import { ReadCheck } from './read-check.ts';
 import type { ReadGaps } from './reads.ts';
@@ -82,6 +83,7 @@ export class MessageChecker {
   readonly #removals: RemovalCheck;
   readonly #declaredLosses: DeclaredLosses;
   readonly #latency: LatencyCheck;
+  readonly #percentiles: PercentileCheck | undefined;
   readonly #outages: OutageMeter;
   readonly #persistence: PersistenceEvidence;
 
@@ -100,6 +102,7 @@ export class MessageChecker {
     this.#removals = new RemovalCheck(facts, this.#anomalies);
     this.#declaredLosses = new DeclaredLosses(this.faults);
     this.#latency = new LatencyCheck(facts);
+    this.#percentiles = options.percentiles && new PercentileCheck(options.percentiles, options.nameOfNode);
     this.#outages = new OutageMeter(facts);
     this.#persistence = new PersistenceEvidence(options, this.faults, this.#clients);
     this.#reporter = new AnomalyReporter(facts, this.#anomalies);
@@ -274,6 +277,7 @@ export class MessageChecker {
     if (isClean(ledger)) assert(!this.#hasFailedProbe, 'the ledger shows the probe that a stuck receiver lacks');
     for (const { kind, messageId } of otherFindings)
       if (kind && messageId) anomalies.withdrawExemptions(kind, messageId);
+    const percentiles = this.#percentiles?.check(anomalies);
     const messages = [...this.#store.messages.values()];
     const timeOf = (seq: number | undefined) => (seq === undefined ? this.#nowUs : (this.#options.timeOf(seq) ?? 0));
     return {
@@ -288,6 +292,7 @@ export class MessageChecker {
         exempted: anomalies.exempted,
         ledger,
         longestOutage: this.#outages.longest(this.#store.rooms.values(), this.#nowUs),
+        ...(percentiles && { percentiles }),
         ...(anomalies.isLowerBound && { isLowerBound: true }),
       },
       persistence: this.persistence,
@@ -478,7 +483,10 @@ export class MessageChecker {
     // A new member may receive old messages from the room's history. Leave those out of the latency statistics.
     const isHistory = (message.committedUs ?? never) < receiver.requestedUs;
     const { sentUs } = message;
-    if (sentUs !== undefined && !message.isProbe && !isHistory) this.#options.onLatency?.(atUs - sentUs, sentUs);
+    if (sentUs !== undefined && !message.isProbe && !isHistory) {
+      this.#options.onLatency?.(atUs - sentUs, sentUs);
+      this.#percentiles?.add(message, node, seq, atUs - sentUs);
+    }
     const isStillMissed = this.#declaredLosses.arrived(message);
     if (receiver.showsList) receiver.deliveries.add(message, seq);
     else if (isStillMissed || isRetry) this.#order.addUnordered(receiver, message, seq);

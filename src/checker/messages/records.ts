@@ -2,7 +2,7 @@
 
 import { cutText, shorten } from '../../base/cut.ts';
 import { partitionPoint } from '../../base/lists.ts';
-import type { Guarantees, MessageId, NodeId, Outcome, RoomId } from '../../contract/index.ts';
+import type { Deadlines, Guarantees, MessageId, NodeId, Outcome, RoomId } from '../../contract/index.ts';
 import { Deliveries, RunStore } from './deliveries.ts';
 import type { HistoryPosition } from './events.ts';
 
@@ -27,6 +27,7 @@ export interface MessageCheckerOptions {
   readonly latencyLimitUs: number;
   /** Whether a delivery after the latency limit is a violation. */
   readonly checksLatency: boolean;
+  readonly percentiles?: Deadlines['percentiles'];
   /**
    * `heal.within`: a message must arrive within this time, counted from the last fault on its route or the last
    * progress of the backlog ahead of it.

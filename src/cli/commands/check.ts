@@ -40,6 +40,7 @@ export const checkCommand = defineCommand({
   details: `--set takes these keys of a scenario (tutti list keys programs):
   guarantees.KEY      delivery, order, uniform, to, persisted or history (default: atomic broadcast)
   deadlines.delivery  the longest time from sending to delivery; needs one file with a time on each line
+                      or a percentile, from deadlines.delivery.p50 to deadlines.delivery.p99.99
   heal.within         the time to recover from each fault (default: 3m)
 
 Exit codes:
@@ -77,10 +78,11 @@ function checkFiles(files: readonly string[], options: CheckOptions, terminal: T
 
 /** @throws InputError for a wrong claim. */
 function parseOptions({ set = [], complete, unfinished }: OptionValues<typeof checkOptions>): CheckOptions {
-  const { guarantees, deliveryUs, healWithinUs } = parseClaims(set);
+  const { guarantees, deliveryUs, percentiles, healWithinUs } = parseClaims(set);
   return {
     guarantees,
     latencyMs: deliveryUs && deliveryUs / 1_000,
+    percentiles,
     healWithinMs: healWithinUs && healWithinUs / 1_000,
     isComplete: complete,
     isUnfinished: unfinished,

@@ -2,12 +2,14 @@
  * Draws a whole run, as Jepsen does: the latency of deliveries by their time of sending, a band for each fault, and
  * the load of each tier. The counters of the run give all of it, so no run is repeated for its chart.
  */
+
 import { scaleLinear } from 'd3-scale';
 import { area, curveStepAfter, line } from 'd3-shape';
+import type { Deadlines } from '../../contract/index.ts';
 import type { FaultBand, LatencySeries, LoadSeries, RunSeries, TierLoad } from '../../run/result.ts';
 import type { Counters } from '../../search/totals/counters.ts';
 import { formatAverage, formatCount, pluralize, shortDuration } from '../format.ts';
-import { loadText, percentilesText } from '../latency.ts';
+import { checkedPercentiles, loadText, percentilesText } from '../latency.ts';
 import {
   caption,
   chartSvgOf,
@@ -23,6 +25,7 @@ import { type Markup, markup } from './markup.ts';
 
 export interface ChartData extends RunSeries {
   readonly deadlineUs: number | null;
+  readonly percentiles?: Deadlines['percentiles'];
   /** The time at which the checker has noticed the finding. */
   readonly findingUs?: number | undefined;
 }
@@ -60,7 +63,12 @@ const percentiles = [
 export function chartDataOf({ series, checked }: Counters, finding?: { readonly atUs: number }): ChartData | undefined {
   return series === null
     ? undefined
-    : { ...series, deadlineUs: checked.deliveryDeadlineUs.min, findingUs: finding?.atUs };
+    : {
+        ...series,
+        deadlineUs: checked.deliveryDeadlineUs.min,
+        percentiles: checkedPercentiles(checked),
+        findingUs: finding?.atUs,
+      };
 }
 
 /** Returns an SVG picture that is `width` pixels wide. */
@@ -132,12 +140,16 @@ ${text(right, bottom + rowHeight, shortDuration(endUs), 'faint', 'end')}
 ${text(right, bottom + 2 * rowHeight, 'time is compressed after the dotted line', 'faint', 'end')}`;
 }
 
-function latencyOf({ latency, deadlineUs }: ChartData, axis: TimeAxis, top: number, bottom: number): Markup {
-  const { points, stepUs } = latency;
+function latencyOf(data: ChartData, axis: TimeAxis, top: number, bottom: number): Markup {
+  const { points, stepUs } = data.latency;
   const { left, right } = axis;
   if (points.length === 0)
     return text(right / 2, (top + bottom) / 2, 'No message of the workload was delivered.', 'faint', 'middle');
-  const valuesUs = [...points.flatMap(({ latencyUs }) => [latencyUs.p50, latencyUs.max]), deadlineUs ?? []].flat();
+  const limits = limitsOf(data);
+  const valuesUs = [
+    ...points.flatMap(({ latencyUs }) => [latencyUs.p50, latencyUs.max]),
+    ...limits.map(({ us }) => us),
+  ];
   const { y, ticksUs } = latencyScaleOf(valuesUs, top, bottom);
   const grid = ticksUs.map(
     (us) => markup`${rule(left, right, y(us), 'rule')}${text(left - 6, y(us) + 4, shortDuration(us), 'faint', 'end')}`,
@@ -154,15 +166,30 @@ function latencyOf({ latency, deadlineUs }: ChartData, axis: TimeAxis, top: numb
     const to = axis.x(Math.min(point.sentUs + stepUs, axis.endUs));
     return markup`<rect x="${from}" y="${top}" width="${to - from}" height="${bottom - top}" opacity="0"><title>${pointText(point)}</title></rect>\n`;
   });
-  const deadline = deadlineUs !== null && deadlineOf(deadlineUs, y(deadlineUs), axis, top);
-  return markup`${grid}${curves}${deadline}${hints}`;
+  const lines = limits.map(
+    ({ us }) => markup`<g class="deadline" stroke-dasharray="5 4">${rule(left, right, y(us), 'violation')}</g>\n`,
+  );
+  return markup`${grid}${curves}${lines}${limits.length > 0 && labelOf(limits, y, axis, top)}${hints}`;
 }
 
-/** The label stays below `top`, because other labels are above it. */
-function deadlineOf(deadlineUs: number, y: number, { left, right }: TimeAxis, top: number): Markup {
+interface Limit {
+  readonly name: string;
+  readonly us: number;
+}
+
+function limitsOf({ deadlineUs, percentiles = [] }: ChartData): readonly Limit[] {
+  return [
+    ...percentiles.map(({ percent, limitUs }) => ({ name: `for ${percent}%`, us: limitUs })),
+    ...(deadlineUs === null ? [] : [{ name: 'without faults', us: deadlineUs }]),
+  ];
+}
+
+/** One label at the highest line names all limits, because theirs may overlap. It stays below the labels above `top`. */
+function labelOf(limits: readonly Limit[], scale: Scale, { right }: TimeAxis, top: number): Markup {
+  const y = scale(Math.max(...limits.map(({ us }) => us)));
   const labelY = y - top < rowHeight ? y + 13 : y - 5;
-  return markup`<g class="deadline" stroke-dasharray="5 4">${rule(left, right, y, 'violation')}</g>
-${text(right, labelY, `deadline without faults: ${shortDuration(deadlineUs)}`, 'violation', 'end')}`;
+  const label = limits.map(({ name, us }) => `${name}: ${shortDuration(us)}`).join(', ');
+  return text(right, labelY, `deadline ${label}`, 'violation', 'end');
 }
 
 function pointText({ sentUs, count, latencyUs }: Point): string {

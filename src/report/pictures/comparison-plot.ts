@@ -78,13 +78,14 @@ const percentScale = {
   format: (percent: number) => `${percent}%`,
 };
 
+/** Without a limit for each delivery, the deadline is that of the highest percentile. */
 const panels: readonly Panel[] = [
   {
     title: 'Latency',
     series: [
       { name: 'half', mark: 'dot', figureOf: ({ latencyUs }) => latencyUs?.p50 ?? null },
       { name: '99%', mark: 'ring', figureOf: ({ latencyUs }) => latencyUs?.p99 ?? null },
-      { name: 'deadline', mark: 'limit', figureOf: ({ deadlineUs }) => deadlineUs },
+      { name: 'deadline', mark: 'limit', figureOf: (row) => row.deadlineUs ?? row.percentiles.at(-1)?.limitUs ?? null },
     ],
     scaleOf(valuesUs) {
       const { y, ticksUs } = latencyScaleOf(valuesUs, top, bottom);
@@ -94,7 +95,13 @@ const panels: readonly Panel[] = [
   },
   {
     title: 'Deliveries on time',
-    series: [{ name: 'on time', mark: 'dot', figureOf: ({ onTimePercent }) => onTimePercent }],
+    series: [
+      {
+        name: 'on time',
+        mark: 'dot',
+        figureOf: (row) => row.onTimePercent ?? row.percentiles.at(-1)?.onTimePercent ?? null,
+      },
+    ],
     ...percentScale,
   },
   {

@@ -21,5 +21,6 @@ export function overviewOfLog(recording: Recording, options: CheckOptions, check
   if (series.latency.points.length === 0 && checked.deliveries > 0)
     return withoutChart("no delivery has a later time than its message's `broadcast` line");
   const note = `The chart assumes that the clocks of the ${fileCount} files agree, and leaves out a message that seems to arrive before it was sent. The verdict does not depend on the clocks.`;
-  return { tiles, chart: { ...series, deadlineUs: checked.deadlineUs }, note: fileCount > 1 ? note : undefined };
+  const chart = { ...series, deadlineUs: checked.deadlineUs, percentiles: checked.counts.percentiles };
+  return { tiles, chart, note: fileCount > 1 ? note : undefined };
 }

@@ -1,6 +1,7 @@
 /** The result of `tutti compare --scenario`, as `--json` prints it. The table and the plot are made from these rows. */
 
 import { itemAt } from '../../base/lists.ts';
+import type { PercentileDeadline } from '../../contract/property.ts';
 import type { EntryStatus } from '../../judge/gate.ts';
 import type { OpenQuestion, Verdict } from '../../judge/index.ts';
 import type { Percentiles } from '../../run/index.ts';
@@ -10,7 +11,7 @@ import type { VariantResult } from '../../search/compare/variants.ts';
 import { checkedLines, gapLines } from '../checked-lines.ts';
 import { protocolLabel } from '../command.ts';
 import { commandOf, type FailureFiles, pathOf } from '../entries.ts';
-import { percentWithinDeadline } from '../latency.ts';
+import { checkedPercentiles, percentWithinDeadline } from '../latency.ts';
 
 export interface ScenarioComparison {
   readonly scenario: string;
@@ -43,6 +44,8 @@ export interface ScenarioRow {
   /** The deadline that the scenario states. Those that `chaos` draws differ between rows, so they give no figure. */
   readonly deadlineUs: number | null;
   readonly onTimePercent: number | null;
+  /** The percentiles that the runs have checked, in ascending order. Each share is the lowest of any run. */
+  readonly percentiles: readonly (PercentileDeadline & { readonly onTimePercent: number })[];
   readonly busiestNode: BusiestNode | null;
   readonly packetsPerBroadcast: number | null;
   /** Worst first. */
@@ -92,6 +95,11 @@ function rowOf(result: VariantResult, number: number | null, files: FailureFiles
     latencyUs: slowestDelivery === null ? null : latencyUs,
     deadlineUs,
     onTimePercent: isTimed ? percentWithinDeadline(deliveriesByDeadline) : null,
+    percentiles: checkedPercentiles(counters.checked).map((each) => ({
+      percent: each.percent,
+      limitUs: each.limitUs,
+      onTimePercent: percentWithinDeadline(each),
+    })),
     busiestNode: busiestNode && { node: busiestNode.node, busyPpm: busiestNode.busyPpm },
     packetsPerBroadcast: packets.broadcasts === 0 ? null : packets.sent / packets.broadcasts,
     findings: entries.map((entry) => ({

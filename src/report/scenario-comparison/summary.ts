@@ -1,15 +1,17 @@
 /** The words of `tutti compare --scenario`: its table, its facts and its answer. The terminal and the page print these. */
+
 import { itemAt, lastOf } from '../../base/lists.ts';
 import { failsSearch } from '../../judge/gate.ts';
 import { incomplete, type Verdict } from '../../judge/index.ts';
+import { percents } from '../../scenario/deadlines.ts';
 import { classOfFault } from '../../scenario/fault-catalogue.ts';
 import type { VariantResult } from '../../search/compare/variants.ts';
 import { gapFacts, questionFacts, warningFacts } from '../checked-facts.ts';
 import { checkedLines } from '../checked-lines.ts';
 import { commandOf, type FailureFiles, isOpen, waivedFacts } from '../entries.ts';
 import { kindInWords } from '../finding.ts';
-import { formatAverage, formatCount, pluralize, shortDuration } from '../format.ts';
-import { loadText } from '../latency.ts';
+import { formatAverage, formatCount, pluralize } from '../format.ts';
+import { latencyText, loadText } from '../latency.ts';
 import { hasOnlyShortRun, nextCommandOf } from '../search-verdict.ts';
 import { type Fact, fact, mergeFacts } from '../summary.ts';
 import { verdictStyles } from '../text.ts';
@@ -36,8 +38,15 @@ export interface TableRow {
 
 /** A cell is null if the row lacks that figure. */
 const figures: readonly { readonly heading: string; cellOf(row: ScenarioRow): string | null }[] = [
-  { heading: 'half within', cellOf: ({ latencyUs }) => latencyUs && shortDuration(latencyUs.p50) },
-  { heading: '99% within', cellOf: ({ latencyUs }) => latencyUs && shortDuration(latencyUs.p99) },
+  { heading: 'half within', cellOf: (row) => row.latencyUs && latencyText(row.latencyUs.p50, row.percentiles) },
+  { heading: '99% within', cellOf: (row) => row.latencyUs && latencyText(row.latencyUs.p99, row.percentiles) },
+  ...percents.map((percent) => ({
+    heading: `on time (p${percent})`,
+    cellOf({ percentiles }: ScenarioRow) {
+      const checked = percentiles.find((each) => each.percent === percent);
+      return checked === undefined ? null : `${checked.onTimePercent}%`;
+    },
+  })),
   { heading: 'on time', cellOf: ({ onTimePercent }) => (onTimePercent === null ? null : `${onTimePercent}%`) },
   {
     heading: 'busiest node',

@@ -2,6 +2,7 @@
  * Counts the latency of each message's first delivery to each client, by the time at which the message was sent. Later
  * deliveries are ignored, because a client that restarts may get the whole history again.
  */
+import type { PercentileResult } from '../../checker/index.ts';
 import type { DeadlineCounts, LatencySeries, Percentiles } from '../result.ts';
 import { Histogram } from './histogram.ts';
 import { TimeBuckets } from './time-buckets.ts';
@@ -33,10 +34,17 @@ export class DeliveryLatencies {
     return { ...this.#byDeadline };
   }
 
-  percentiles(): Percentiles {
+  /**
+   * A histogram rounds up, so it would give 510ms for a p99 of 503ms that has met a limit of 505ms. The exact results of
+   * the `checked` deadlines prevent that: each is an upper bound for its percentile and the lower ones.
+   */
+  percentiles(checked: readonly PercentileResult[] = []): Percentiles {
     const all = new Histogram();
     for (const histogram of this.#bySentUs.buckets) if (histogram !== undefined) all.addAll(histogram);
-    return all.percentiles;
+    const boundsUs = (lowest: number) =>
+      checked.filter(({ percent }) => percent >= lowest).map(({ missedUs, limitUs }) => missedUs ?? limitUs);
+    const { p50, p99, max } = all.percentiles;
+    return { p50: Math.min(p50, ...boundsUs(50)), p99: Math.min(p99, ...boundsUs(99)), max };
   }
 
   series(): LatencySeries {

@@ -9,6 +9,7 @@ import {
   type Violation,
 } from '../../contract/index.ts';
 import { type Finding, type Judgement, judgeLog } from '../../judge/index.ts';
+import { deadlinesOfLog, type LogDeadlines } from './deadlines.ts';
 import { Doubts } from './doubts.ts';
 import { hasReachedOthers } from './echoes.ts';
 import { beforeLog, eventsOf } from './events.ts';
@@ -18,9 +19,8 @@ import type { Recording } from './recording.ts';
 import { findRemedy } from './remedies.ts';
 
 /** The settings for checking a log. An `options` line in the log provides their defaults. */
-export interface CheckOptions {
+export interface CheckOptions extends LogDeadlines {
   readonly guarantees?: StatedGuarantees | undefined;
-  readonly latencyMs?: number | undefined;
   /** The time that the system has to recover from each fault. */
   readonly healWithinMs?: number | undefined;
   /** The recording has every broadcast, join and fault. */
@@ -129,8 +129,8 @@ function gapsOfEnds({ isUnfinished, whyUnfinished }: ReturnType<typeof settingsO
 }
 
 function settingsOf({ files, options: logged }: Recording, options: CheckOptions) {
+  const { latencyMs, percentiles } = deadlinesOfLog(logged, options);
   const {
-    latencyMs = logged?.latencyMs,
     healWithinMs = logged?.healWithinMs ?? defaultHealWithinMs,
     isComplete = logged?.complete ?? false,
     isUnfinished = logged?.unfinished ?? false,
@@ -144,6 +144,7 @@ function settingsOf({ files, options: logged }: Recording, options: CheckOptions
     isCrashStop: logged?.crashStop ?? false,
     checksLatency: latencyMs !== undefined,
     latencyLimitUs: Math.round((latencyMs ?? defaultLatencyMs) * 1_000),
+    percentiles,
     recoveryLimitUs: Math.round(healWithinMs * 1_000),
     isComplete,
     // Whether the log reaches back to the first message. Files of an unfinished recording may begin at different times.

@@ -86,7 +86,7 @@ export class Doubts {
     this.#addUnsent(unsent.filter((message) => !isOlder(message)));
     this.#addUnplaced();
     this.#addLoneSenders();
-    if (checksLatency) this.#addUncheckedDeadlines(unsent.length > 0, isOlder);
+    if (checksLatency || findings.counts.percentiles) this.#addUncheckedDeadlines(unsent.length > 0, isOlder);
     return Array.from(this.#byCause, ([cause, { observation, ids }]) => ({
       cause,
       observation,

@@ -3,6 +3,7 @@
 import { defined } from '../../base/assert.ts';
 import type { EventOf, HistoryEvent, MessageCopy } from '../../checker/index.ts';
 import type { NodeId } from '../../contract/index.ts';
+import { printPercentiles } from '../../scenario/deadlines.ts';
 import type { Scenario } from '../../scenario/index.ts';
 import { formatHistory } from '../../scenario/values/history.ts';
 import type { WrittenLine } from './line.ts';
@@ -27,6 +28,7 @@ export function* exportHistory({ events, scenario, isFinished, nameOf }: Exporte
     ...guarantees,
     history: formatHistory(guarantees.history),
     latencyMs,
+    percentilesMs: printPercentiles(deadlines.percentiles, (us) => us / 1_000),
     healWithinMs: heal.withinUs / 1_000,
     crashStop: model.failures === 'crash-stop' || undefined,
     complete: true,

@@ -7,6 +7,7 @@ import { z } from 'zod';
 import { parseJson } from '../../base/json-text.ts';
 import { itemAt } from '../../base/lists.ts';
 import { guaranteeValues } from '../../contract/index.ts';
+import { percentileNames, percentileShape } from '../../scenario/deadlines.ts';
 import { historySchema } from '../../scenario/values/history.ts';
 import { orderSchema } from '../../scenario/values/order.ts';
 import { quoteValue } from '../../scenario/values/wording.ts';
@@ -176,6 +177,7 @@ export const lineSchema = z.discriminatedUnion('event', [
     persisted: z.boolean().optional(),
     history: historySchema.optional(),
     latencyMs: z.number().positive().optional(),
+    percentilesMs: z.strictObject(percentileShape(() => z.number().positive().optional())).optional(),
     healWithinMs: z.number().positive().optional(),
     // No server returns from a crash.
     crashStop: z.boolean().optional(),
@@ -277,6 +279,7 @@ function describeMistake(fields: LineFields, issue: z.core.$ZodIssue): string {
   const found = fields[field];
   if (found === undefined) return `"${field}" is missing`;
   if (field === 'history') return `"history": ${issue.message}`;
+  if (field === 'percentilesMs') return `"${field}" takes positive numbers for ${percentileNames}, as in {"p99":500}`;
   return `expected ${expectedBy(issue)} as "${field}", found ${quoteValue(found)}`;
 }
 

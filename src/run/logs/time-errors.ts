@@ -5,12 +5,16 @@ import { errorAt } from '../../scenario/errors.ts';
 import type { ScenarioError } from '../../scenario/index.ts';
 import { quoteValue } from '../../scenario/values/wording.ts';
 import type { CheckOptions } from './check.ts';
+import { deadlinesOfLog } from './deadlines.ts';
 import { timeForms } from './line.ts';
 import type { Recording } from './recording.ts';
 
 /** The recording must be sorted by time. */
 export function findTimeError(recording: Recording, options: CheckOptions): ScenarioError | undefined {
-  const latencyMs = options.latencyMs ?? recording.options?.latencyMs;
+  const { latencyMs: eachMs, percentiles = [] } = deadlinesOfLog(recording.options, options);
+  const limitsMs = [eachMs ?? [], percentiles.map(({ limitUs }) => limitUs / 1_000)].flat();
+  // A limit with a fraction of a second asks most of the times.
+  const latencyMs = limitsMs.find((ms) => ms % 1_000 !== 0) ?? limitsMs[0];
   if (!recording.hasClock) return findMissingTime(recording, latencyMs);
   return findCoarseTime(recording, latencyMs) ?? findEarlyDelivery(recording);
 }

@@ -342,3 +342,7 @@ function expandCheckpoints({ every, digests }: EncodedRunHashes): Checkpoints {
 export function needsStartedSystem({ finding }: Failure): boolean {
   return finding.faults.length > 0 || finding.messageId !== undefined;
 }
+
+export function missesPercentile({ check }: Pick<Finding, 'check'>): boolean {
+  return check === 'percentile';
+}

@@ -1,7 +1,7 @@
 /** A finding as JSON: in failure files, and in reports. */
 
 import { z } from 'zod';
-import { exemptionReasons, type MessageCounts } from '../../checker/index.ts';
+import { exemptionReasons, type MessageCounts, type PercentileResult } from '../../checker/index.ts';
 import type { Ledger, LedgerEntry } from '../../checker/messages/ledger.ts';
 import type { Outage } from '../../checker/messages/outages.ts';
 import type { FindingKey } from '../../contract/finding-key.ts';
@@ -129,6 +129,14 @@ const outageSchema = z.object({
   durationUs: z.number(),
 } satisfies FieldsOf<Outage>);
 
+export const percentileSchema = z.object({
+  percent: z.number(),
+  limitUs: countSchema,
+  within: countSchema,
+  after: countSchema,
+  missedUs: countSchema.nullable().describe('the value of the percentile, if it exceeds the limit'),
+} satisfies FieldsOf<PercentileResult>);
+
 export const messageCountsSchema = z.object({
   sent: countSchema,
   acknowledged: countSchema,
@@ -136,5 +144,6 @@ export const messageCountsSchema = z.object({
   exempted: z.array(z.object({ kind: z.enum(findingKinds), reason: z.enum(exemptionReasons), count: countSchema })),
   ledger: ledgerSchema,
   longestOutage: outageSchema.nullable(),
+  percentiles: z.array(percentileSchema).exactOptional(),
   isLowerBound: z.literal(true).exactOptional(),
 } satisfies FieldsOf<MessageCounts>);

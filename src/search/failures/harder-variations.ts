@@ -3,11 +3,12 @@
  * rarely reveal that, so these variations change the failure's case. They move its faults to each step on a message's
  * path and to its acknowledgement, send a burst before them, and raise its message counts, durations and message sizes,
  * or the count of a large world.
- * Every failure gets the same ones.
+ * Every failure gets the same ones, except for a missed percentile, which holds only for the stated workload and faults.
  */
 
 import { isDeepStrictEqual } from 'node:util';
 import type { RunDetails } from '../../run/index.ts';
+import { withoutPercentiles } from '../../scenario/deadlines.ts';
 import {
   type Case,
   faultsOf,
@@ -32,7 +33,7 @@ import {
 } from '../plan/transforms/at-each-step.ts';
 import { loadOf, withBurst } from '../plan/transforms/load.ts';
 import { maxBodyBytesOf, maxFactorOf, scale, scaleSizes, startOf } from '../plan/transforms/scale.ts';
-import { lastEventOf, type RunRecord } from './failure.ts';
+import { lastEventOf, missesPercentile, type RunRecord } from './failure.ts';
 import { TracedMessages } from './traced-messages.ts';
 
 export interface HarderCase {
@@ -60,13 +61,15 @@ const maxEvents = 60_000;
 
 const maxUnstatedBytes = 5_000_000;
 
-/** `found` is the run before shrinking, and `shrunk` shows which of its faults the finding needs. */
+/** `original` is the run before shrinking, and `shrunk` shows which of its faults the finding needs. */
 export function* harderCasesOf(
-  found: RunRecord,
+  original: RunRecord,
   shrunk: Case,
   system: PreparedScenario,
   trace: Trace,
 ): Iterable<HarderCase> {
+  if (missesPercentile(original.finding)) return;
+  const found = { ...original, case: withoutPercentiles(original.case) };
   yield* inLargerWorld(found.case, system);
   for (const race of raceAtEachStep(found.case, found.finding.test))
     yield { change: 'a hold at each step of the race', case: race };
@@ -156,8 +159,9 @@ export function withHigherCounts(found: RunRecord, { scenario, statedKeys }: Bou
   const { absenceUs } = statedKeys.has('limits.absence') ? scenario.limits : found.case.limits;
   const affordable = Math.max(minFactor, Math.floor(maxEvents / Math.max(1, lastEventOf(found))));
   const factor = Math.min(maxFactor, affordable, maxFactorOf(found.case, absenceUs));
-  if (factor < minFactor) return [];
-  return [{ change: `${factor} times the message counts and durations`, case: scale(found.case, factor, absenceUs) }];
+  if (factor < minFactor || missesPercentile(found.finding)) return [];
+  const scaled = scale(withoutPercentiles(found.case), factor, absenceUs);
+  return [{ change: `${factor} times the message counts and durations`, case: scaled }];
 }
 
 /**

@@ -1,4 +1,5 @@
 /** Adds generated values to a case. A value that the user's scenario states always wins. */
+import { withPercentiles } from '../../scenario/deadlines.ts';
 import { withLength } from '../../scenario/faults/action.ts';
 import { withRetention } from '../../scenario/guarantees.ts';
 import {
@@ -110,7 +111,10 @@ export function withDrawn(input: ChaosInput, given: Case, drawn: Drawn): Case {
     clocks: merged('clocks'),
     workload: merged('workload'),
     adversary: merged('adversary'),
-    deadlines: { ...merged('deadlines'), ...(drawn.deadlines?.deliveryUs && { hasDeliveryDeadline: true }) },
+    deadlines: {
+      ...withPercentiles(merged('deadlines'), undefined),
+      ...(drawn.deadlines?.deliveryUs && { hasDeliveryDeadline: true }),
+    },
     heal: merged('heal'),
     finalReads: merged('finalReads', 'final-reads'),
     limits: merged('limits'),

@@ -4,6 +4,7 @@
  */
 
 import { z } from 'zod';
+import { percentileSchema } from '../failures/finding-schema.ts';
 import { byName, checksum, distinct, fields, first, firstFew, intersection, max, sum, texts } from './aggregates.ts';
 import {
   backlogSchema,
@@ -54,6 +55,13 @@ const coverage = fields({
   diverged: runsWithQuestion,
 });
 
+type Percentile = RunId & z.output<typeof percentileSchema>;
+
+const lateShareOf = ({ within, after }: Percentile) => after / (within + after);
+
+const byShareOnTime = (one: Percentile, other: Percentile) =>
+  lateShareOf(other) - lateShareOf(one) || byJob(one, other);
+
 const checked = fields({
   guarantees: distinct(guaranteesSchema),
   models: distinct(z.object({ protocol: z.string(), model: modelSchema })),
@@ -61,6 +69,10 @@ const checked = fields({
   /** The tiers and roles of a protocol with a next version, by the version in which some node has ended a run. */
   versions: fields({ first: texts, next: texts }),
   deliveryDeadlineUs: fields({ min: first(countSchema, (one, other) => one - other), max }),
+  /** For each percentile that is a deadline: the run with the lowest share of deliveries within its limit. */
+  percentiles: byName(first(runSchema.extend(percentileSchema.shape), byShareOnTime)),
+  /** The runs that `chaos` has drawn for a scenario with percentiles. */
+  uncheckedPercentiles: sum,
   ledger: fields({ total: sum, delivered: sum, notExpected: sum, tolerated: sum, findings: sum, undecided: sum }),
   /** Messages, by the reason for their exemption and then by kind. */
   exempted: byName(byName(sum)),

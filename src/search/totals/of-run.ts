@@ -125,6 +125,10 @@ function checkedOf(result: RunResult, run: RunId): Counters['checked'] {
     reliableNodes: result.reliableNodes ?? [],
     versions: result.versions ?? { first: [], next: [] },
     deliveryDeadlineUs: { min: deliveryDeadlineUs, max: deliveryDeadlineUs ?? 0 },
+    percentiles: Object.fromEntries(
+      (counts.percentiles ?? []).map((each) => [`p${each.percent}`, { ...run, ...each }]),
+    ),
+    uncheckedPercentiles: Number(result.hasUncheckedPercentiles === true),
     ledger: counts.ledger,
     exempted: Object.fromEntries(exempted),
     persistence: { [result.persistence]: 1 },

@@ -5,6 +5,7 @@ import { exemptionReasons } from '../../../src/checker/messages/exemptions.ts';
 import * as peers from './claims/histories.ts';
 import type { Verdict } from './expected.ts';
 import { combinations, damagedHistories, verdictOf } from './messages/histories.ts';
+import * as percentiles from './percentiles/histories.ts';
 import * as screens from './screens/histories.ts';
 import * as separateLogs from './separate-logs/histories.ts';
 
@@ -12,6 +13,7 @@ import * as separateLogs from './separate-logs/histories.ts';
 const unreached: Readonly<Record<string, string>> = {};
 
 function* verdicts(): Iterable<Verdict> {
+  for (const history of percentiles.histories()) yield percentiles.verdictOf(history);
   for (const events of separateLogs.histories()) yield separateLogs.verdictOf(events);
   for (const { events, guarantees } of screens.histories()) yield verdictOf(events, guarantees);
   for (const guarantees of peers.combinations)

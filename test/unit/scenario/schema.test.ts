@@ -54,7 +54,7 @@ describe('the JSON Schema of scenarios', () => {
   it('writes every key in lower case, with hyphens between words', () => {
     const keys = within(schema).flatMap((part) => Object.keys(part.properties ?? {}));
     expect(keys).toContain('stop-grace');
-    expect(keys.filter((key) => !/^[a-z][a-z0-9]*(-[a-z]+)*$/.test(key))).toEqual([]);
+    expect(keys.filter((key) => !/^([a-z][a-z0-9]*(-[a-z]+)*|p99\.9+)$/.test(key))).toEqual([]);
   });
 
   it('has defaults that are valid themselves', () => {

@@ -6,11 +6,13 @@
 import { assert } from '../../../base/assert.ts';
 import { explainFinding } from '../../../explain/index.ts';
 import { endsAtRealLimit, type System, traceOf } from '../../../run/index.ts';
+import { withoutPercentiles } from '../../../scenario/deadlines.ts';
 import type { Case } from '../../../scenario/index.ts';
 import type { PreparedScenario } from '../../load/prepare.ts';
-import { type ExplainedFailure, type Failure, lastEventOf, withNeedsOf } from '../failure.ts';
+import { type ExplainedFailure, type Failure, lastEventOf, missesPercentile, withNeedsOf } from '../failure.ts';
 import { withRoomsInCase } from '../migration.ts';
 import { type CandidateLimits, CandidateRunner, type FailingRun } from './candidate-runner.ts';
+import { withFewerFaults } from './fewer-faults.ts';
 import { withFewerTests } from './fewer-tests.ts';
 import { runsWithFewerUsers } from './fewer-users.ts';
 import { isSimpler } from './measure.ts';
@@ -62,9 +64,18 @@ export function shrinkAndExplain(
   return { failure, report: withNeedsOf(failure, explainFinding(traceOf(details), result, violation)) };
 }
 
-function shrinkRun(system: PreparedScenario, stored: Failure, settings: ShrinkSettings) {
-  const given = withRoomsInCase(stored, system);
-  const runner = new CandidateRunner(system, given, settings);
+function shrinkRun(
+  system: PreparedScenario,
+  stored: Failure,
+  settings: ShrinkSettings,
+): ReturnType<Results['final']> | undefined {
+  const whole = withRoomsInCase(stored, system);
+  const runner = new CandidateRunner(system, whole, settings);
+  if (missesPercentile(whole.finding)) {
+    const failure = withFewerFaults(system, whole, runner, settings.onShorter);
+    return failure && { failure };
+  }
+  const given = whole.case.deadlines.percentiles ? { ...whole, case: withoutPercentiles(whole.case) } : whole;
   const started = start(system, given, runner, settings);
   if (started === undefined) return undefined;
   const { shrinker, results } = started;

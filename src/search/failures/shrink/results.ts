@@ -176,7 +176,7 @@ function counterexampleOf({ run, case: saved }: SavableRun, { verdictWithout, ..
   return { elements, ...(size !== elements.length && { size }), ...effort, isMinimal };
 }
 
-function recordedRunOf(failure: Failure): RunRecord {
+export function recordedRunOf(failure: Failure): RunRecord {
   const { finding, otherKeys, injectedRules, cluster, stoppedAt, events, cutOffEvent, digest } = failure;
   return {
     case: failure.case,

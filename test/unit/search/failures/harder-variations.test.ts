@@ -67,3 +67,9 @@ describe.each([
     expect(caseWith(/larger/, tight)).toBeUndefined();
   });
 });
+
+it('checks no percentile in a harder case, because that holds only for the stated workload and faults', () => {
+  const percentiles = [{ percent: 99, limitUs: 1_000 }];
+  const cases = harder({ ...written, deadlines: { ...written.deadlines, percentiles } });
+  expect(new Set(cases.map((each) => each.case.deadlines.percentiles))).toEqual(new Set([undefined]));
+});
