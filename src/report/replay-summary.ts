@@ -227,7 +227,7 @@ export function shrinkSummary(
 function outcomeOfShrink({ counterexample, bisection, sharedRunDigest, finding, case: given }: Failure): string {
   const { tests, workload } = given;
   if (missesPercentile(finding))
-    return `it has ${pluralize(faultsOf(given).length, 'fault')}, and keeps all its messages, because a percentile counts them all`;
+    return `shrunk to ${pluralize(faultsOf(given).length, 'fault')}; a percentile needs all the messages`;
   if (counterexample === undefined && bisection !== undefined)
     return `partly shrunk to ${describeRung({ size: bisection.size, count: bisection.failsWith })}`;
   if (counterexample === undefined && sharedRunDigest !== undefined)
