@@ -111,6 +111,7 @@ export class RunHistory implements Property {
       guarantees,
       isCrashStop: facts.model?.failures === 'crash-stop',
       latencyLimitUs: deadlines.deliveryUs,
+      percentiles: deadlines.percentiles,
       deadline: this.#reportsConnections ? withConnections : withoutConnections,
       recoveryLimitUs: options.recoveryLimitUs,
       clientsResubscribe: true,

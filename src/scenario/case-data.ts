@@ -18,6 +18,7 @@ import {
 import { faultsOf, isRecordedOperation, operationsOf } from './actions.ts';
 import { type Case, findBrokenInvariant } from './case.ts';
 import { checkChanges } from './check-changes.ts';
+import { percentilesOf, percentilesSchema, printPercentiles, withPercentiles } from './deadlines.ts';
 import { decisionSchema } from './decision-schema.ts';
 import { type LatencyPlan, type LinkPlan, type NetworkPlan, type RegionPlan, rolePairs } from './environment.ts';
 import { printAtLeast } from './faults/print.ts';
@@ -48,6 +49,7 @@ export function printCase(given: Case): Data {
     deadlines: { response: formatDuration(deadlines.responseUs), delivery: formatDuration(deadlines.deliveryUs) },
     'checks-delivery-deadline': deadlines.hasDeliveryDeadline,
     'drawn-delivery-deadline': deadlines.hasDeliveryDeadline && given.isDrawn && deadlines.isDeliveryDrawn === true,
+    'delivery-percentiles': printPercentiles(deadlines.percentiles, formatDuration),
     heal: { within: formatDuration(heal.withinUs), mode: heal.mode },
     'final-reads': finalReads.crash ? finalReads : undefined,
     topology: printTopology(topology),
@@ -202,6 +204,7 @@ const caseKeys = mapping({
   'checks-delivery-deadline': flag().optional(),
   /** Default: `drawn`. */
   'drawn-delivery-deadline': flag().optional(),
+  'delivery-percentiles': percentilesSchema.optional(),
   heal: sections.heal,
   'final-reads': sections['final-reads'],
   topology: sizesSchema.prefault({}),
@@ -235,12 +238,13 @@ export const caseSchema: z.ZodType<Case> = caseKeys.transform((input, context) =
   }
   const hasDeliveryDeadline = input['checks-delivery-deadline'];
   const isDeliveryDrawn = hasDeliveryDeadline && (input['drawn-delivery-deadline'] ?? input.drawn);
+  const deadlines = withPercentiles(input.deadlines, percentilesOf(input['delivery-percentiles']));
   const parsed: Case = {
     seed: input.seed,
     guarantees: completeGuarantees(input.guarantees),
     model: completeModel(input.model),
     deadlines: {
-      ...input.deadlines,
+      ...deadlines,
       ...(hasDeliveryDeadline && { hasDeliveryDeadline }),
       ...(isDeliveryDrawn && { isDeliveryDrawn }),
     },

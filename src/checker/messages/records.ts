@@ -2,7 +2,7 @@
 
 import { cutText, shorten } from '../../base/cut.ts';
 import { partitionPoint } from '../../base/lists.ts';
-import type { Guarantees, MessageId, NodeId, Outcome, RoomId } from '../../contract/index.ts';
+import type { Deadlines, Guarantees, MessageId, NodeId, Outcome, RoomId } from '../../contract/index.ts';
 import { Deliveries, RunStore } from './deliveries.ts';
 import type { HistoryPosition } from './events.ts';
 
@@ -33,6 +33,7 @@ export interface HistoryClaims {
    * How long a delivery may take. Under `to: connected`, clients that stay subscribed this long must get the message.
    */
   readonly latencyLimitUs: number;
+  readonly percentiles?: Deadlines['percentiles'];
   readonly deadline: (typeof deadlineRules)[number];
   /** `heal.within`. */
   readonly recoveryLimitUs: number;

@@ -10,6 +10,7 @@ import {
   type NodeEvent,
 } from '../../checker/index.ts';
 import type { NodeId } from '../../contract/index.ts';
+import { printPercentiles } from '../../scenario/deadlines.ts';
 import { formatHistory } from '../../scenario/values/history.ts';
 import type { WrittenLine } from './line.ts';
 
@@ -30,6 +31,7 @@ export function* exportHistory({ events, claims, isFinished, nameOf }: ExportedR
     event: 'options',
     ...guarantees,
     history: formatHistory(guarantees.history),
+    percentilesMs: printPercentiles(claims.percentiles, (us) => us / 1_000),
     latencyMs: claims.latencyLimitUs / 1_000,
     deadline: claims.deadline,
     healWithinMs: claims.recoveryLimitUs / 1_000,

@@ -8,6 +8,7 @@ import { parseJson } from '../../base/json-text.ts';
 import { itemAt } from '../../base/lists.ts';
 import { deadlineRules } from '../../checker/index.ts';
 import { guaranteeValues } from '../../contract/index.ts';
+import { percentileNames, percentileShape } from '../../scenario/deadlines.ts';
 import { historySchema } from '../../scenario/values/history.ts';
 import { orderSchema } from '../../scenario/values/order.ts';
 import { quoteValue } from '../../scenario/values/wording.ts';
@@ -205,6 +206,7 @@ export const lineSchema = z.discriminatedUnion('event', [
     latencyMs: z.number().positive().optional(),
     // What `latencyMs` applies to. Default: `from-send`, if it is set.
     deadline: z.enum(deadlineRules).optional(),
+    percentilesMs: z.strictObject(percentileShape(() => z.number().positive().optional())).optional(),
     healWithinMs: z.number().positive().optional(),
     // No server returns from a crash.
     crashStop: z.boolean().optional(),
@@ -310,6 +312,7 @@ function describeMistake(fields: LineFields, issue: z.core.$ZodIssue): string {
   const found = fields[field];
   if (found === undefined) return `"${field}" is missing`;
   if (field === 'history') return `"history": ${issue.message}`;
+  if (field === 'percentilesMs') return `"${field}" takes positive numbers for ${percentileNames}, as in {"p99":500}`;
   return `expected ${expectedBy(issue)} as "${field}", found ${quoteValue(found)}`;
 }
 
