@@ -9,7 +9,7 @@ export {
   judgeFix,
   judgeRecordedRun,
 } from './fix.ts';
-export { type Doubt, type DoubtCause, judgeLog } from './log.ts';
+export { type Doubt, type DoubtCause, judgeLog, type LogFacts } from './log.ts';
 export { answerOfReplay, type ReplayAnswer } from './replay.ts';
 export {
   doubtsOf,

@@ -1,7 +1,7 @@
 /** Computes the verdict of a recorded log. Each doubt makes it inconclusive, and says which line would decide. */
 
 import { type ExemptionReason, exemptions } from '../checker/index.ts';
-import { nothingDelivered, onlyEchoes } from './expectations.ts';
+import { nothingDelivered, onlyEchoes, unmet } from './expectations.ts';
 import { type Finding, type Judgement, merge, type OpenQuestion } from './verdict.ts';
 
 interface Advice {
@@ -103,12 +103,18 @@ export interface LogFacts {
   readonly doubts: readonly Doubt[];
   /** `echoes` means that every delivery may be only the sender's local echo of its own message. */
   readonly deliveries: 'none' | 'echoes' | 'some';
+  readonly rejections: { readonly found: number; readonly allowed: number };
 }
 
-export function judgeLog({ findings, doubts, deliveries }: LogFacts): Judgement {
+export function judgeLog({ findings, doubts, deliveries, rejections }: LogFacts): Judgement {
   if (deliveries === 'none') return merge({ findings, questions: [nothingDelivered] });
   if (deliveries === 'echoes') return merge({ findings, questions: [onlyEchoes] });
-  return merge({ findings, questions: doubts.map(questionOf) });
+  const { found, allowed } = rejections;
+  const tooManyRejections = unmet(
+    `the service rejected ${found} messages, and at most ${allowed} may be rejected`,
+    'find out why; to allow more, use --set workload.rejected=50%',
+  );
+  return merge({ findings, questions: [...doubts.map(questionOf), ...(found > allowed ? [tooManyRejections] : [])] });
 }
 
 function questionOf({ cause, observation, messageCount }: Doubt): OpenQuestion {

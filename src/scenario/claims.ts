@@ -17,17 +17,23 @@ export interface Claims {
   readonly deliveryUs: number | undefined;
   readonly percentiles: Deadlines['percentiles'];
   readonly healWithinUs: number | undefined;
+  readonly rejectedPpm: number;
 }
 
-const claimsSchema = mapping({ guarantees: sections.guarantees, deadlines: sections.deadlines, heal: sections.heal });
+const claimsSchema = mapping({
+  guarantees: sections.guarantees,
+  deadlines: sections.deadlines,
+  heal: sections.heal,
+  workload: sections.workload,
+});
 
-const claimKey = /^(guarantees(\.\w+)?|deadlines\.delivery(\.[\w.]+)?|heal\.within)(=|$)/;
+const claimKey = /^(guarantees(\.\w+)?|deadlines\.delivery(\.[\w.]+)?|heal\.within|workload\.rejected)(=|$)/;
 
 /** @throws InputError for another key, a wrong value, or guarantees that contradict each other. */
 export function parseClaims(settings: readonly string[]): Claims {
   const other = settings.find((setting) => !claimKey.test(setting));
   if (other !== undefined) {
-    const remedy = 'the keys are guarantees.KEY, deadlines.delivery and heal.within';
+    const remedy = 'the keys are guarantees.KEY, deadlines.delivery, heal.within and workload.rejected';
     throw InputError.of(`--set ${other.replace(/=.*/s, '')}`, 'this key does not apply to a log', remedy);
   }
   const document = readSource('{}', '--set');
@@ -39,7 +45,7 @@ export function parseClaims(settings: readonly string[]): Claims {
   const source = sourceOf(plain.data, '--set', document);
   const parsed = claimsSchema.safeParse(plain.data);
   if (!parsed.success) throw new InputError(describeIssues(parsed.error, source));
-  const { guarantees, deadlines, heal } = parsed.data;
+  const { guarantees, deadlines, heal, workload } = parsed.data;
   const contradictions = checkGuarantees(guarantees, undefined, source);
   if (contradictions.length > 0) throw new InputError(contradictions);
   return {
@@ -47,5 +53,6 @@ export function parseClaims(settings: readonly string[]): Claims {
     deliveryUs: statesDeliveryLimit(source) ? deadlines.deliveryUs : undefined,
     percentiles: deadlines.percentiles,
     healWithinUs: source.has(['heal']) ? heal.withinUs : undefined,
+    rejectedPpm: workload.rejectedPpm,
   };
 }

@@ -42,6 +42,7 @@ export const checkCommand = defineCommand({
   deadlines.delivery  the longest time from sending to delivery; needs one file with a time on each line
                       or a percentile, from deadlines.delivery.p50 to deadlines.delivery.p99.99
   heal.within         the time to recover from each fault (default: 3m)
+  workload.rejected   the share of messages that the service may reject (default: 10%)
 
 Exit codes:
   0   passed
@@ -78,12 +79,13 @@ function checkFiles(files: readonly string[], options: CheckOptions, terminal: T
 
 /** @throws InputError for a wrong claim. */
 function parseOptions({ set = [], complete, unfinished }: OptionValues<typeof checkOptions>): CheckOptions {
-  const { guarantees, deliveryUs, percentiles, healWithinUs } = parseClaims(set);
+  const { guarantees, deliveryUs, percentiles, healWithinUs, rejectedPpm } = parseClaims(set);
   return {
     guarantees,
     latencyMs: deliveryUs && deliveryUs / 1_000,
     percentiles,
     healWithinMs: healWithinUs && healWithinUs / 1_000,
+    rejectedPpm,
     isComplete: complete,
     isUnfinished: unfinished,
   };

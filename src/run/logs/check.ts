@@ -8,7 +8,7 @@ import {
   type StatedGuarantees,
   type Violation,
 } from '../../contract/index.ts';
-import { type Finding, type Judgement, judgeLog } from '../../judge/index.ts';
+import { type Finding, type Judgement, judgeLog, type LogFacts } from '../../judge/index.ts';
 import { deadlinesOfLog, type LogDeadlines } from './deadlines.ts';
 import { Doubts } from './doubts.ts';
 import { hasReachedOthers } from './echoes.ts';
@@ -23,6 +23,8 @@ export interface CheckOptions extends LogDeadlines {
   readonly guarantees?: StatedGuarantees | undefined;
   /** The time that the system has to recover from each fault. */
   readonly healWithinMs?: number | undefined;
+  /** The share of messages that the service may reject. */
+  readonly rejectedPpm?: number | undefined;
   /** The recording has every broadcast, join and fault. */
   readonly isComplete?: boolean | undefined;
   /** The recording begins and ends while messages are in flight. Those need not arrive. */
@@ -88,7 +90,8 @@ export function checkHistory(recording: Recording, options: CheckOptions): Check
   const hasEvidence = hasDelivered && (!needsOthers || hasReachedOthers(checker));
   const withoutEvidence = hasDelivered || recording.countOf('delivered') > 0 ? 'echoes' : 'none';
   const deliveries = hasEvidence ? 'some' : withoutEvidence;
-  const judgement = judgeLog({ findings, doubts: doubts.close(checked), deliveries });
+  const rejections = rejectionsOf(checker, options);
+  const judgement = judgeLog({ findings, doubts: doubts.close(checked), deliveries, rejections });
   const skipped = [
     ...findNotChecked(recording, settings, { rooms: [...checker.rooms.values()], counts, findings }),
     ...(persistence === 'untestable' ? [gapOfPersistence] : []),
@@ -111,6 +114,13 @@ export function checkHistory(recording: Recording, options: CheckOptions): Check
     skippedChecks: skipped.map(({ text }) => text),
     partlyChecked: [...new Set(skipped.flatMap(({ weakens }) => weakens))],
   };
+}
+
+/** A run has the same default. One rejection is always allowed, because a short log could otherwise have none. */
+function rejectionsOf({ messages }: MessageChecker, { rejectedPpm = 100_000 }: CheckOptions): LogFacts['rejections'] {
+  const workload = [...messages.values()].filter(({ isProbe }) => !isProbe);
+  const found = workload.filter(({ outcome }) => outcome === 'rejected').length;
+  return { found, allowed: Math.max(1, Math.floor((workload.length * rejectedPpm) / 1_000_000)) };
 }
 
 const gapOfPersistence: SkippedCheck = {

@@ -86,6 +86,15 @@ describe('a client that leaves', () => {
   ]);
 });
 
+describe('rejections', () => {
+  const rejected = (from: number, to: number) => each(from, to, (nth) => `${sent(nth)}; m${nth} rejected`);
+  table([
+    ['of most messages', `${toBoth(1)}; ${rejected(2, 20)}`, /rejected 19 messages.*workload.rejected/],
+    ['of a tenth', `${toBoth(1, 18)}; ${rejected(19, 20)}`, 'passed'],
+    ['within a stated share', `${toBoth(1)}; ${rejected(2, 20)}`, 'passed', { rejectedPpm: 950_000 }],
+  ]);
+});
+
 describe('a sender that never receives', () => {
   const talk = 'a broadcast m1; b delivered m1; b broadcast m2; b delivered m2';
   table([
