@@ -9,12 +9,9 @@ import type { Overview } from './overview.ts';
 export function overviewOfLog(recording: Recording, options: CheckOptions, checked: CheckResult): Overview {
   const tiles = tilesOfLog(checked);
   const withoutChart = (reason: string) => ({ tiles, chart: undefined, note: `There is no chart, because ${reason}.` });
-  const { firstUntimedSeq, length } = recording;
-  if (length === 0) return withoutChart('the log has no events');
-  if (firstUntimedSeq !== undefined) {
-    const { file, line } = recording.locationOf(firstUntimedSeq);
-    return withoutChart(`line ${line} of ${file} has no \`time\``);
-  }
+  if (recording.length === 0) return withoutChart('the log has no events');
+  const untimed = recording.files.find(({ start, end }) => start < end && !recording.isTimed(start));
+  if (untimed !== undefined) return withoutChart(`the lines of ${untimed.name} have no \`time\``);
   const fileCount = recording.files.length;
   recording.mergeFiles();
   const series = seriesOfLog(recording, options);

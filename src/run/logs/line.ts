@@ -198,44 +198,6 @@ export type LineOf<Kind extends LineKind> = Extract<HistoryLine, { event: Kind }
 /** The fields of a line, before they are checked. */
 export type LineFields = Readonly<Record<string, unknown>>;
 
-/** ISO 8601, also with the space of RFC 3339 (section 5.6), and with the zones that Postgres and Python write. */
-const timePattern = /^(\d{4}-\d\d-\d\d)[T ](\d\d:\d\d(?::\d\d)?)(?:[.,](\d+))? ?(?:(Z|UTC)|([+-]\d\d):?(\d\d)?)?$/i;
-
-/** Undefined if the value is no time in a known format. */
-export function timeUsOf(time: unknown): number | undefined {
-  const us = typeof time === 'number' ? Math.round(time * 1_000) : timeUsOfText(time);
-  // This rejects timestamps in microseconds or nanoseconds since 1970, which overflow a safe integer here.
-  return Number.isSafeInteger(us) && us >= 0 ? us : undefined;
-}
-
-function timeUsOfText(time: unknown): number {
-  const match = typeof time === 'string' ? timePattern.exec(time) : null;
-  if (match === null) return Number.NaN;
-  const [, date, clock, fraction = '', utc, zoneHours, zoneMinutes = '00'] = match;
-  const offset = zoneHours === undefined ? '' : `${zoneHours}:${zoneMinutes}`;
-  // `Date.parse` would drop the digits after the milliseconds, but they decide the order of lines.
-  return Date.parse(`${date}T${clock}${utc ? 'Z' : offset}`) * 1_000 + Number(fraction.slice(0, 6).padEnd(6, '0'));
-}
-
-/**
- * The time that winston calls `timestamp`. On a line without a logger's `level`, that field may be the time of the
- * message instead, and sorting by it would hide a wrong order.
- */
-export function loggerTimeOf({ level, timestamp }: LineFields): string | undefined {
-  return level !== undefined && typeof timestamp === 'string' ? timestamp : undefined;
-}
-
-/**
- * Whether the time looks like Unix seconds in the years 2020 to 2096. Read as milliseconds, such times would make each
- * wait a thousand times too short.
- */
-export function looksLikeEpochSeconds({ time }: HistoryLine): boolean {
-  return typeof time === 'number' && time >= 1.6e9 && time < 4e9;
-}
-
-export const timeForms =
-  'a time is a number of milliseconds, such as 1767261600000, or ISO 8601, such as "2026-01-01T10:00:00.000Z"';
-
 /** Database drivers and `parseKeepingIntegers` give 64-bit integers as text. */
 export function positionOf({ position }: LineOf<'delivered'>): number | bigint | undefined {
   if (typeof position === 'number') return position;

@@ -79,8 +79,9 @@ function fieldsOf(value: unknown): LineFields | undefined {
 /**
  * The fields into which loggers put what they are given. winston puts an object without a `message` of its own into
  * `message`, and `format.metadata()` moves fields to `metadata`. `log.info(JSON.stringify(event))` gives a text.
+ * Rust's tracing has `fields`.
  */
-const wrappers = ['metadata', 'message', 'msg'];
+const wrappers = ['metadata', 'fields', 'message', 'msg'];
 
 function unwrapped(data: LineFields): LineFields {
   if (data.event !== undefined) return data;

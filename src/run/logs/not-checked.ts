@@ -115,14 +115,7 @@ export function findNotChecked(
 function gapsOfTimes(recording: Recording, { order }: Guarantees, { rooms }: Checked): readonly Gap[] {
   const hasSeveralFiles = recording.files.length > 1;
   return [
-    [
-      recording.hasTimes && recording.firstUntimedSeq !== undefined && recording.countOf('fault') > 0,
-      'the system recovers in time after a fault',
-      'only some lines have a `time`',
-      'liveness',
-    ],
     [hasSeveralFiles && order.includes('real-time'), 'messages keep real-time order', noOrder, 'ordered'],
-    ...gapsOfSorting(recording),
     [
       !hasSeveralFiles && order.includes('real-time') && rooms.some(hasUnacknowledgedEcho),
       "messages keep real-time order after a sender's own delivery",
@@ -130,14 +123,6 @@ function gapsOfTimes(recording: Recording, { order }: Guarantees, { rooms }: Che
       'ordered',
     ],
   ];
-}
-
-function gapsOfSorting(recording: Recording): readonly Gap[] {
-  const { files, firstBackwardSeq, firstUntimedSeq } = recording;
-  if (files.length > 1 || firstBackwardSeq === undefined || firstUntimedSeq === undefined) return [];
-  const backward = `the time goes back in line ${recording.locationOf(firstBackwardSeq).line}`;
-  const untimed = `line ${recording.locationOf(firstUntimedSeq).line} has no \`time\` to sort by`;
-  return [[true, 'the lines are in the order of events', `${backward}, but ${untimed}`, 'ordered']];
 }
 
 function gapsOfChanges(recording: Recording): readonly Gap[] {

@@ -18,14 +18,12 @@ import {
   type LineKind,
   type LineMistake,
   type LineOf,
-  loggerTimeOf,
-  looksLikeEpochSeconds,
   positionOf,
-  timeForms,
-  timeUsOf,
 } from './line.ts';
+import { looksLikeEpochSeconds, timeForms, timeOfLine } from './line-time.ts';
 import { readLine } from './logger-lines.ts';
 import { SkippedLines } from './skipped-lines.ts';
+import { TimeSurvey } from './time-survey.ts';
 
 /** Parsing stops after this many errors. */
 const maxErrors = 5;
@@ -97,21 +95,14 @@ export class Recording {
   readonly files: RecordedFile[] = [];
   readonly errors: ScenarioError[] = [];
   readonly skipped = new SkippedLines();
+  readonly timeSurvey = new TimeSurvey();
   /** How many events there are. They are numbered from 0, in the order of the files until `sortByTime` is called. */
   length = 0;
   hasBodies = false;
-  hasTimes = false;
   /** Whether a logger has written an id with a space, so that a part of the id may be the logger's own text. */
   hasLoggerTexts = false;
-  /** The first event whose time is a logger's `timestamp` in whole seconds. */
-  firstCoarseTime: SourceLocation | undefined;
-  /** The first event whose line has no `time`. */
-  firstUntimedSeq: number | undefined;
-  /** The first event with an earlier time than a line above it. */
-  firstBackwardSeq: number | undefined;
   /** The last `options` line of the log. It states the guarantees and other settings of the check. */
   options: LineOf<'options'> | undefined;
-  #latestUs = 0;
   readonly #counts = new Map<LineKind, number>();
   readonly #kinds = integers();
   readonly #nodes = integers();
@@ -185,9 +176,14 @@ export class Recording {
     else if (!hasEvents) this.files.pop();
   }
 
-  /** Whether the log is one file with a time on each line. Only then do its times order events and measure waits. */
+  /** Whether each event of each file has a time. */
+  get hasTimes(): boolean {
+    return this.length > 0 && this.timeSurvey.count === this.length;
+  }
+
+  /** Whether the log is one file with times. Only then do its times order events and measure waits. */
   get hasClock(): boolean {
-    return this.files.length === 1 && this.hasTimes && this.firstUntimedSeq === undefined;
+    return this.files.length === 1 && this.hasTimes;
   }
 
   /** The time from the first event to the last, if the log has a clock. */
@@ -200,7 +196,7 @@ export class Recording {
    * and each event keeps its line number. Call this after the last file is read.
    */
   sortByTime(): void {
-    if (!this.hasClock || this.firstBackwardSeq === undefined) return;
+    if (!this.hasClock || !this.timeSurvey.goesBack) return;
     const timesUs = Float64Array.from({ length: this.length }, (_, seq) => this.#timesUs.get(seq));
     const oldSeqs = Int32Array.from(timesUs.keys()).sort((a, b) => itemAt(timesUs, a) - itemAt(timesUs, b) || a - b);
     const newSeqs = new Int32Array(this.length);
@@ -222,7 +218,6 @@ export class Recording {
     this.#largePositions = renumbered(this.#largePositions, newSeqs);
     for (let message = 0; message < this.messages.texts.length; message++) this.#arrivals.set(message, none);
     for (let seq = 0; seq < this.length; seq++) this.#index(seq);
-    this.firstBackwardSeq = undefined;
   }
 
   /**
@@ -248,12 +243,13 @@ export class Recording {
     return this.#messages.get(seq);
   }
 
-  /**
-   * Returns the event's time. Returns undefined if any event of the log lacks a time, because durations can then not be
-   * measured reliably.
-   */
+  /** Undefined unless the log `hasTimes`. */
   timeUsOf(seq: number): number | undefined {
-    return this.firstUntimedSeq === undefined ? this.#timesUs.find(seq) : undefined;
+    return this.hasTimes ? this.#timesUs.find(seq) : undefined;
+  }
+
+  isTimed(seq: number): boolean {
+    return this.#timesUs.find(seq) !== undefined;
   }
 
   /** The position that the logged system gave to the message. */
@@ -367,15 +363,13 @@ export class Recording {
       const wrong = findContradiction(parsed);
       return wrong && { message: wrong.reason, remedy: `remove "${wrong.key}"` };
     }
-    const loggerTime = parsed.time === undefined ? loggerTimeOf(fields) : undefined;
-    const timeUs = timeUsOf(parsed.time ?? loggerTime);
-    if (timeUs === undefined && parsed.time !== undefined)
-      return { message: `expected a time as "time", found ${quoteValue(parsed.time)}`, remedy: timeForms };
-    if (timeUs !== undefined && loggerTime !== undefined && !/[.,]/.test(loggerTime)) this.firstCoarseTime ??= location;
+    const lineTime = timeOfLine(fields);
+    if (lineTime.kind === 'mistake') return lineTime.mistake;
+    const time = lineTime.kind === 'time' ? lineTime.time : undefined;
     this.hasLoggerTexts ||= fields.level !== undefined && 'message' in parsed && String(parsed.message).includes(' ');
-    if (!this.hasTimes && looksLikeEpochSeconds(parsed))
+    if (time !== undefined && this.timeSurvey.count === 0 && looksLikeEpochSeconds(time))
       return {
-        message: `expected milliseconds as "time", but ${parsed.time} looks like seconds since 1970`,
+        message: `expected milliseconds as "${time.field}", but ${fields[time.field]} looks like seconds since 1970`,
         remedy: timeForms,
       };
     const seq = this.length;
@@ -405,7 +399,10 @@ export class Recording {
     this.#lines.set(seq, location.line);
     this.#bodies.set(seq, body);
     this.#counts.set(parsed.event, this.countOf(parsed.event) + 1);
-    this.#addOptionalFields(parsed, seq, timeUs);
+    this.#timesUs.set(seq, time?.us);
+    if (time !== undefined) this.timeSurvey.add(time, location);
+    if (lineTime.kind === 'ambiguous') this.timeSurvey.addAmbiguous(lineTime.time, message, location);
+    this.#addOptionalFields(parsed, seq);
     this.#index(seq);
     this.length++;
     return undefined;
@@ -445,14 +442,7 @@ export class Recording {
     return text === this.originalBodyOf(message) ? this.#originalBodies.get(message) : this.#bodyTexts.push(text) - 1;
   }
 
-  #addOptionalFields(parsed: HistoryLine, seq: number, timeUs: number | undefined): void {
-    if (timeUs === undefined) this.firstUntimedSeq ??= seq;
-    else {
-      this.hasTimes = true;
-      if (timeUs < this.#latestUs) this.firstBackwardSeq ??= seq;
-      this.#latestUs = timeUs;
-    }
-    this.#timesUs.set(seq, timeUs);
+  #addOptionalFields(parsed: HistoryLine, seq: number): void {
     const position = parsed.event === 'delivered' ? positionOf(parsed) : undefined;
     if (typeof position === 'bigint') this.#largePositions.set(seq, position);
     else this.#positions.set(seq, position);

@@ -5,28 +5,56 @@ import { errorAt } from '../../scenario/errors.ts';
 import type { ScenarioError } from '../../scenario/index.ts';
 import { quoteValue } from '../../scenario/values/wording.ts';
 import type { CheckOptions } from './check.ts';
-import { timeForms } from './line.ts';
+import { timeForms } from './line-time.ts';
 import type { Recording } from './recording.ts';
 
 /** The recording must be sorted by time. */
 export function findTimeError(recording: Recording, options: CheckOptions): ScenarioError | undefined {
   const latencyMs = options.latencyMs ?? recording.options?.latencyMs;
-  if (!recording.hasClock) return findMissingTime(recording, latencyMs);
-  return findCoarseTime(recording, latencyMs) ?? findEarlyDelivery(recording);
+  if (recording.hasClock) return findCoarseTime(recording, latencyMs) ?? findEarlyDelivery(recording);
+  return findPartlyTimedFile(recording) ?? findMissingClock(recording, latencyMs);
 }
 
 /** In whole seconds, a delivery after 10 ms may seem to take a second, and so miss a limit of 500 ms. */
-function findCoarseTime({ firstCoarseTime }: Recording, latencyMs: number | undefined): ScenarioError | undefined {
-  if (firstCoarseTime === undefined || latencyMs === undefined || latencyMs % 1_000 === 0) return undefined;
-  const message = `"timestamp" has whole seconds, which cannot show a latency limit of ${latencyMs} ms`;
-  return errorAt(firstCoarseTime, message, 'log milliseconds, as `winston.format.timestamp()` does without a format');
+function findCoarseTime({ timeSurvey }: Recording, latencyMs: number | undefined): ScenarioError | undefined {
+  const { coarse } = timeSurvey;
+  if (coarse === undefined || latencyMs === undefined || latencyMs % 1_000 === 0) return undefined;
+  const message = `"${coarse.field}" has whole seconds, which cannot show a latency limit of ${latencyMs} ms`;
+  return errorAt(
+    coarse.location,
+    message,
+    "add milliseconds to your logger's time format; in Go, use time.RFC3339Nano",
+  );
 }
 
-/** Under a latency limit, a line without a time could hide a late message. */
-function findMissingTime(recording: Recording, latencyMs: number | undefined): ScenarioError | undefined {
-  const { files, firstUntimedSeq } = recording;
-  if (latencyMs === undefined || files.length > 1 || firstUntimedSeq === undefined) return undefined;
-  const location = { ...recording.locationOf(firstUntimedSeq), column: 1 };
+/** Such a file cannot be sorted, and the order of its lines could hide a wrong order of events. */
+function findPartlyTimedFile(recording: Recording): ScenarioError | undefined {
+  for (const { start, end } of recording.files) {
+    let other = start;
+    while (other < end && recording.isTimed(other) === recording.isTimed(start)) other++;
+    if (other === end) continue;
+    const [timed, untimed] = recording.isTimed(start) ? [start, other] : [other, start];
+    return errorAt(
+      { ...recording.locationOf(untimed), column: 1 },
+      `this event has no time, but the event in line ${recording.locationOf(timed).line} has one`,
+      'add "time" to this line: tutti sorts a file by time, so each of its events needs one',
+    );
+  }
+  return undefined;
+}
+
+/** One file without times is checked in the order of its lines, unless something in it asks for times. */
+function findMissingClock(recording: Recording, latencyMs: number | undefined): ScenarioError | undefined {
+  if (recording.files.length > 1 || recording.length === 0) return undefined;
+  const { contradiction } = recording.timeSurvey;
+  if (contradiction !== undefined)
+    return errorAt(
+      contradiction.location,
+      `"${contradiction.field}" goes back in this line, but without a logger's "level" it may be the time of the message`,
+      'if it is the time of the line, add a "level" to each line, and tutti sorts by it; otherwise remove the field',
+    );
+  if (latencyMs === undefined) return undefined;
+  const location = { ...recording.locationOf(0), column: 1 };
   return errorAt(location, '"time" is missing, and a latency limit needs it on every line', timeForms);
 }
 

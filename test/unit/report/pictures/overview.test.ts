@@ -211,7 +211,7 @@ describe('the page of a log', () => {
   });
 
   it.each([
-    [[{ event: 'broadcast', node: 'a', message: 'm1' }, ...deliveries('m1', 1)], 'line 1 of chat.jsonl has no `time`'],
+    [[{ event: 'broadcast', node: 'a', message: 'm1' }], 'the lines of chat.jsonl have no `time`'],
     [deliveries('m1', 1), 'no delivery has a later time'],
   ])('says why it has no chart', async (lines, reason) => {
     expect(await pageOfLog(lines)).toContain(`There is no chart, because ${reason}`);

@@ -4,7 +4,6 @@ import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
 import { inputLimits } from '../../../../src/base/limits.ts';
-import { timeUsOf } from '../../../../src/run/logs/line.ts';
 import { tuttiIn } from '../../../support/scenario-folder.ts';
 import { temporaryFolder } from '../../../support/temporary-folder.ts';
 
@@ -65,6 +64,61 @@ describe('the output of a logger', () => {
     const sends = [line('broadcast', 'ann', 'm1', at(1)), line('broadcast', 'ann', 'm2', at(2))];
     const swapped = [line('delivered', 'bob', 'm2', at(2)), line('delivered', 'bob', 'm1', at(1))];
     expect(await check([...sends, ...swapped])).toMatchObject({ verdict: 'failed' });
+  });
+});
+
+describe("a logger's time", () => {
+  /** Newest first. bob gets m2 before m1. `fieldsAt` returns JSON members for a digit, which counts tenths of a second. */
+  const swapped = (fieldsAt: (digit: number) => string) =>
+    [sent, line('broadcast', 'ann', 'm2'), line('delivered', 'bob', 'm2'), got]
+      .map((event, nth) => event.replace('{', `{${fieldsAt(nth + 1)},`))
+      .reverse();
+  const inTenths = (fields: string) => swapped((digit) => fields.replace('#', `${digit}`));
+  const deadline = ['--set', 'deadlines.delivery=500ms'];
+
+  it.each([
+    ['zap', '"level":"info","ts":1799505638.#952046'],
+    ['zap in milliseconds', '"level":"info","ts":1799505638#95.2046'],
+    ['zap in nanoseconds', '"level":"info","ts":1799505638#95204608'],
+    ['zap in ISO 8601', '"level":"info","ts":"2027-01-09T14:40:38.#95+0100"'],
+    ['zerolog in microseconds', '"level":"info","time":1799505638#95204'],
+    ['slog', '"time":"2027-01-09T14:40:38.#95694783Z","level":"INFO"'],
+    ['structlog', '"level":"info","timestamp":1799505860.#392454'],
+    ['python-json-logger', '"asctime":"2027-01-09 14:44:20,#39"'],
+    ['ECS', '"@timestamp":"2027-01-09T14:44:20.#39Z"'],
+    ['Serilog', '"@t":"2027-01-09T03:44:57.#532799Z"'],
+    ["Logstash, beside a message's time", '"@timestamp":"2027-01-09T14:44:20.#39Z","level":"INFO","ts":1799505638'],
+  ])('sorts the lines of %s', async (_, fields) => {
+    const { findings, spanUs } = await check(inTenths(fields), ...deadline);
+    expect(findings).toMatchObject([{ kind: 'out-of-order' }]);
+    expect(spanUs).toBeCloseTo(300_000, -1);
+  });
+
+  it('sorts the lines of tracing, which nests the event', async () => {
+    const at = (digit: number, event: string) =>
+      `{"timestamp":"2027-01-09T14:44:20.${digit}39341Z","level":"INFO","fields":${event},"target":"chat"}`;
+    expect(await check([at(3, got), at(1, sent)])).toMatchObject({ verdict: 'passed', spanUs: 200_000 });
+  });
+
+  it.each([
+    ['"level":"info","time":"2027-01-09T14:40:3#Z"', 1, '"time" has whole seconds'],
+    ['"level":"info","time":179950563#', 1, '"time" has whole seconds'],
+    ['"level":"info","timestamp":"Feb 20 11:28:15.#96"', 1, 'expected a time as "timestamp"'],
+    ['"level":"info","ts":1799505638.#,"timestamp":1799505638', 1, 'both "timestamp" and "ts"'],
+    ['"ts":1799505638.#', 2, '"ts" goes back in this line'],
+    ['"timestamp":"2027-01-09T14:44:20.#39Z"', 2, '"timestamp" goes back in this line'],
+  ])('is refused as %s', async (fields, line, cause) => {
+    const { exitCode, errors } = await check(inTenths(fields), ...deadline);
+    expect([exitCode, errors[0]]).toMatchObject([2, { line, message: expect.stringContaining(cause) }]);
+  });
+
+  it('may lack its fraction by chance, because Go drops trailing zeros', async () => {
+    const lines = swapped((digit) => `"level":"INFO","time":"2027-01-09T14:40:38${digit > 1 ? `.${digit}` : ''}Z"`);
+    expect(await check(lines, ...deadline)).toMatchObject({ verdict: 'failed' });
+  });
+
+  it('needs no level if it agrees with the order of the lines', async () => {
+    expect(await check(inTenths('"ts":1799505638.#').reverse())).toMatchObject({ verdict: 'failed', spanUs: null });
   });
 });
 
@@ -174,8 +228,12 @@ it.each([
   '2026-01-01 12:00:00.123456+02',
   '2026-01-01 04:30:00,123456 -0530',
   '2026-01-01 10:00:00.123456 UTC',
-])('the time %s is read to the microsecond', (time) => {
-  expect(timeUsOf(time)).toBe(Date.UTC(2026, 0, 1, 10) * 1_000 + 123_456);
+])('the time %s is read to the microsecond', async (time) => {
+  const lines = [
+    line('broadcast', 'ann', 'm1', { time: Date.UTC(2026, 0, 1, 10) }),
+    line('delivered', 'bob', 'm1', { time }),
+  ];
+  expect(await check(lines)).toMatchObject({ spanUs: 123_456 });
 });
 
 describe('the report', () => {

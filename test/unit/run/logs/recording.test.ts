@@ -102,10 +102,8 @@ describe('a time', () => {
   );
 
   it('must be on every line under a latency limit', () => {
-    const partly = read(shownAt('1'), shown);
-    expect(findTimeError(partly, { latencyMs: 1 })).toMatchObject({ file: 'chat.jsonl', line: 2 });
     expect(findTimeError(read('{"event":"options","latencyMs":1}', shown), {})).toMatchObject({ line: 2 });
-    expect(findTimeError(partly, {})).toBeUndefined();
+    expect(findTimeError(read(shown), {})).toBeUndefined();
     expect(findTimeError(read(shownAt('1')), { latencyMs: 1 })).toBeUndefined();
   });
 });

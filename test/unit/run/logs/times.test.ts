@@ -83,10 +83,17 @@ describe('one file with a time on each line', () => {
   });
 });
 
-it('keeps the order of a file in which a line has no time, and says so', () => {
-  const { verdict, skippedChecks } = checkTimed(`cy joined; ${healthy}`);
-  expect(verdict).toBe('failed');
-  expect(skippedChecks.join()).toContain('the time goes back in line 4, but line 1 has no `time`');
+it.each([
+  [`cy joined; dan joined; ${healthy}`, '1.jsonl', 1],
+  [`${healthy}; cy joined; dan joined`, '1.jsonl', 7],
+  ['a broadcast m1 | 5 b delivered m1; b left', '2.jsonl', 2],
+])('refuses a file in which only some events have a time: %s', (log, file, line) => {
+  const error = findTimeError(sortedRecording(...log.split('|').map(linesOf)), {});
+  expect(error).toMatchObject({ file, line, message: expect.stringContaining('this event has no time') });
+});
+
+it('accepts a file with times beside one without', () => {
+  expect(findTimeError(sortedRecording(linesOf('a broadcast m1'), linesOf('5 b delivered m1')), {})).toBeUndefined();
 });
 
 it('does not sort several files', () => {
