@@ -44,8 +44,8 @@ export interface Observer {
   /** The result of a broadcast or a change, as far as the client can know. */
   outcome(room: RoomId, messageId: MessageId, outcome: Outcome, reason?: string): void;
   /**
-   * A send has failed within a second of its call. Only a client of programs reports this, because only programs get
-   * loads and sizes that they may refuse. It is no outcome, because the client may retry.
+   * A send has failed within a second of its call, not counting the time of its bytes on the link. Only programs have
+   * this, because only they get loads and sizes that they may refuse. It is no outcome, because the client may retry.
    */
   refused(room: RoomId, messageId: MessageId): void;
   /** The application receives the message. Positions count from 1. With `positions: 'sparse'`, 0 means no position. */

@@ -36,6 +36,7 @@ export class TestNetwork {
         setTimer: (name, delayUs, fire) => this.after(delayUs, fire, `${id} ${name}`),
         clearTimer: (name) => this.#due.delete(`${id} ${name}`),
         monotonicUs: () => this.nowUs,
+        nowUs: () => this.nowUs,
         decide: (_name, _connection, draw) => (this.nextWord === undefined ? 0 : draw(this.nextWord())),
       },
       hosts: this.#hosts,

@@ -14,7 +14,6 @@ import {
   GivenUp,
   isChangeRequest,
   isDiscarding,
-  markFailed,
   type Outgoing,
   type Send,
   type Session,
@@ -24,8 +23,6 @@ import { hasMethod, isCursorAlone, isIncomingMessage, isList, reportOfList, repo
 
 const disconnectedText = 'the client is disconnected';
 const defaultTimeoutMs = 5000;
-/** A send that fails within this time of its call is a refusal. */
-const refusalMs = 1000;
 /**
  * The longest backoff, before a reconnect or after a rate limit. The delay doubles after each attempt, up to half of
  * this maximum. It returns to the minimum when the service works, or when a connection lasts for the maximum. Jitter
@@ -48,7 +45,7 @@ export interface Assignment {
   readonly awaitsStart?: true;
 }
 
-type Broadcast = UserRequests['broadcast'] & { readonly isOversized?: boolean };
+type Broadcast = UserRequests['broadcast'] & { readonly isOversized?: boolean; readonly isRetry?: boolean };
 
 export class Client<Connection, Cursor> {
   readonly #definition: ClientDefinition<Connection, Cursor>;
@@ -202,7 +199,7 @@ export class Client<Connection, Cursor> {
 
   async #connect(session: Session): Promise<Connection> {
     const lost = (reason?: unknown) => {
-      markFailed(session.sends, this.#channel.nowMs());
+      this.#reportFailed(session.sends);
       this.#fail(session, 'the connection', reason);
       this.#unsubscribe(session, session.subscribedRooms);
     };
@@ -253,8 +250,8 @@ export class Client<Connection, Cursor> {
       });
     }
     if (this.#definition.send !== undefined) {
-      listen(this.#channel, 'broadcast', ({ room, text, isOversized = false }: Broadcast) => {
-        this.#outbox.push({ room, text, isOversized, wasTried: false });
+      listen(this.#channel, 'broadcast', ({ room, text, isOversized = false, isRetry = false }: Broadcast) => {
+        this.#outbox.push({ room, id: text.replace(/ .*/s, ''), text, isOversized, wasTried: isRetry });
         this.#wake();
       });
     }
@@ -285,18 +282,22 @@ export class Client<Connection, Cursor> {
   }
 
   #send(session: Session, connection: Connection, message: Outgoing): void {
-    const { room, text } = message;
-    const id = text.replace(/ .*/s, '');
-    const calledMs = this.#channel.nowMs();
-    const send: Send = { message, calledMs, answer: this.#ask(session, connection, 'send', { room, id, text }) };
+    const { room, id, text } = message;
+    this.#channel.report({ type: 'sending', text: id });
+    const send: Send = { message, answer: this.#ask(session, connection, 'send', { room, id, text }) };
     // A failed send ends the session at once, even if earlier sends of the pipeline have no answer yet.
     send.answer.catch((error) => {
-      markFailed([send], this.#channel.nowMs());
+      if (session.sends.includes(send)) this.#reportFailed([send]);
       const isAnswer = error instanceof Rejected || error instanceof RateLimited;
       if (this.#reconnects && !isAnswer) this.#fail(session, 'send', error);
     });
     session.sends.push(send);
     if (session.sends.length === 1) void this.#awaitAnswers(session);
+  }
+
+  /** tutti decides whether a failure is a refusal. A closed connection fails a send that waits on until its timeout. */
+  #reportFailed(sends: readonly Send[]): void {
+    for (const { message } of sends) this.#channel.report({ type: 'send-failed', text: message.id });
   }
 
   /** Calls the user's `send`, `edit`, `delete` or `kick`. The promise settles with the service's answer. */
@@ -355,8 +356,8 @@ export class Client<Connection, Cursor> {
   }
 
   /** Handles a send that was rejected or has failed. It is the oldest of the session's sends. */
-  #unacknowledged(session: Session, { message, calledMs, failedMs }: Send, error: unknown): void {
-    const { text } = message;
+  #unacknowledged(session: Session, { message }: Send, error: unknown): void {
+    const { id, text } = message;
     const isRejected = error instanceof Rejected;
     const isLimited = error instanceof RateLimited;
     if (isRejected) this.#delayMs = minDelayMs;
@@ -372,10 +373,11 @@ export class Client<Connection, Cursor> {
       this.#channel.report({ type: 'rejected', text, reason });
       return;
     }
-    const isRefused = failedMs !== undefined && failedMs - calledMs <= refusalMs;
-    if (isRefused) this.#channel.report({ type: 'refused', text });
+    if (error instanceof GivenUp) this.#channel.report({ type: 'send-abandoned', text: id });
     const mayRetry = isLimited || (this.#definition.retry && !isRejected);
-    const isRetried = mayRetry && !(isRefused && message.isOversized);
+    if (mayRetry) this.#channel.report({ type: 'retry', text: id });
+    // tutti requests an oversized message again, unless the service has refused it.
+    const isRetried = mayRetry && !message.isOversized;
     message.wasTried = true;
     if (isRetried) session.retries.push(message);
     // A retry may arrive after a later send of the pipeline. Reporting `unknown` exempts the message from the check of
@@ -399,7 +401,7 @@ export class Client<Connection, Cursor> {
     const fail = (reason: unknown) => {
       if (session.removedRooms.has(room)) return;
       // Without `connect`, the sends have connections of their own.
-      if (this.#definition.connect !== undefined) markFailed(session.sends, this.#channel.nowMs());
+      if (this.#definition.connect !== undefined) this.#reportFailed(session.sends);
       this.#fail(session, 'receive', reason);
       this.#unsubscribe(session, [room]);
     };

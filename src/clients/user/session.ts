@@ -29,6 +29,8 @@ export interface Session {
 
 export interface Outgoing {
   readonly room: string;
+  /** The first word of the text. */
+  readonly id: string;
   readonly text: string;
   /** True if the scenario does not state this size, so that the service may refuse it for good. */
   readonly isOversized: boolean;
@@ -47,14 +49,6 @@ export interface ChangeRequest {
 export interface Send {
   readonly message: Outgoing;
   readonly answer: Promise<unknown>;
-  readonly calledMs: number;
-  /** When the send or its connection first failed. */
-  failedMs?: number;
-}
-
-/** A closed connection is an answer too, even if the user's `send` goes on waiting until its timeout. */
-export function markFailed(sends: readonly Send[], nowMs: number): void {
-  for (const send of sends) send.failedMs ??= nowMs;
 }
 
 export function isChangeRequest(entry: Outgoing | ChangeRequest | undefined): entry is ChangeRequest {

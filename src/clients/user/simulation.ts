@@ -9,15 +9,13 @@ interface Simulation {
   /** tutti queues the requests of a kind until the program sends a `listens` report for that kind. */
   subscribe(kind: string, listener: Listener): void;
   report(event: { readonly type: string } & Readonly<Record<string, unknown>>): void;
-  /** A monotonic clock. Under `run:`, reading it takes no virtual time, so measuring a send does not delay it. */
-  nowMs(): number;
   assert(condition: unknown, description: string): void;
   /** Reports a wrong use of this library. tutti finds the location in the user's code in `stack`. */
   misused(description: string, stack?: string): void;
 }
 
 /** The requests and reports of one user. Several users may share the connection of a process. */
-export type UserChannel = Pick<Simulation, 'subscribe' | 'report' | 'nowMs'>;
+export type UserChannel = Pick<Simulation, 'subscribe' | 'report'>;
 
 const simulationKey = Symbol.for('tutti.simulation');
 const devicePath = '/dev/tutti';
@@ -46,7 +44,6 @@ function openDevice(): Simulation | undefined {
   let lines: NodeJS.EventEmitter | undefined;
   return {
     report,
-    nowMs: () => performance.now(),
     subscribe(kind, listener) {
       lines ??= readLines(fs.openSync(devicePath, 'r'));
       lines.on('line', (line: string) => {
@@ -91,7 +88,6 @@ export function splitByDevice(channel: UserChannel): (device: string) => UserCha
     return listeners;
   };
   return (device) => ({
-    nowMs: channel.nowMs,
     report: (event) => channel.report({ ...event, device }),
     subscribe: (kind, listener) => listenersOf(kind).set(device, listener),
   });

@@ -22,7 +22,6 @@ import (
 const (
 	devicePath     = "/dev/tutti"
 	defaultTimeout = 5 * time.Second
-	refusalTime    = time.Second // A send that fails within this time of its call is a refusal.
 	// A failing handler works for this time first, so that further messages queue up in the library.
 	workTime = 100 * time.Millisecond
 	// The delay before a reconnect or after a rate limit doubles until the service works, or a connection lasts for the
@@ -363,18 +362,7 @@ type outgoing struct {
 
 type send struct {
 	outgoing
-	wait   func() error
-	called time.Time
-	failed time.Time // When the send or its connection first failed.
-}
-
-// markFailed needs the mutex. A closed connection is an answer too, even if Send goes on waiting until its timeout.
-func markFailed(sends ...*send) {
-	for _, each := range sends {
-		if each.failed.IsZero() {
-			each.failed = time.Now()
-		}
-	}
+	wait func() error
 }
 
 type delivery struct {
@@ -391,7 +379,8 @@ type request struct {
 	Change               int
 	Names                []string
 	Setup                json.RawMessage
-	IsOn, IsOversized    bool
+	IsOn                 bool
+	IsOversized, IsRetry bool
 	Arguments            map[string]any
 	assignment           // Name is also that of a command, or of the member to remove.
 }
@@ -435,7 +424,7 @@ func (r *runner[C]) run() {
 		login.Lost = func(reason error) {
 			r.fail(s, "the connection", reason)
 			r.change(func() {
-				markFailed(s.sends...)
+				r.reportFailed(s.sends...)
 				r.unsubscribe(s, login.Rooms...)
 			})
 		}
@@ -623,7 +612,8 @@ func (r *runner[C]) handle(next request) {
 	switch kind {
 	case "broadcast":
 		id, _, _ := strings.Cut(text, " ")
-		r.outbox = append(r.outbox, outgoing{Message: Message{Room: room, ID: id, Text: text}, isOversized: next.IsOversized})
+		message := Message{Room: room, ID: id, Text: text}
+		r.outbox = append(r.outbox, outgoing{Message: message, isOversized: next.IsOversized, wasTried: next.IsRetry})
 	case "edit", "delete", "kick":
 		r.outbox = append(r.outbox, outgoing{change: &next})
 	case "removed":
@@ -731,10 +721,11 @@ func (r *runner[C]) performChange(ctx context.Context, s *session, connection C,
 func (r *runner[C]) startSend(ctx context.Context, s *session, connection C) {
 	message := r.outbox[0]
 	r.outbox = r.outbox[1:]
+	r.report(report{"type": "sending", "text": message.ID})
 	written := make(chan func() error, 1)
 	go func() { written <- r.write(ctx, s, connection, message.Message) }()
 	s.mayOverlap = false
-	s.sends = append(s.sends, &send{outgoing: message, wait: func() error { return (<-written)() }, called: time.Now()})
+	s.sends = append(s.sends, &send{outgoing: message, wait: func() error { return (<-written)() }})
 	if len(s.sends) == 1 {
 		go r.awaitAnswers(ctx, s, s.sends[0])
 	}
@@ -774,6 +765,14 @@ func (r *runner[C]) awaitAnswers(ctx context.Context, s *session, oldest *send) 
 	}
 }
 
+// reportFailed needs the mutex. tutti decides whether a failure is a refusal. A closed connection is an answer too,
+// even if Send goes on waiting until its timeout.
+func (r *runner[C]) reportFailed(sends ...*send) {
+	for _, each := range sends {
+		r.report(report{"type": "send-failed", "text": each.ID})
+	}
+}
+
 // reportOutcome needs the mutex. The message is the oldest of the session's sends.
 func (r *runner[C]) reportOutcome(s *session, message *send, err error) {
 	isRejected := errors.Is(err, ErrRejected)
@@ -797,15 +796,17 @@ func (r *runner[C]) reportOutcome(s *session, message *send, err error) {
 		s.retries = append(s.retries, message.outgoing)
 		return
 	}
-	if !errors.Is(err, errGivenUp) {
-		markFailed(message)
-	}
-	isRefused := !message.failed.IsZero() && message.failed.Sub(message.called) <= refusalTime
-	if isRefused {
-		r.report(report{"type": "refused", "text": message.Text})
+	if errors.Is(err, errGivenUp) {
+		r.report(report{"type": "send-abandoned", "text": message.ID})
+	} else {
+		r.reportFailed(message)
 	}
 	mayRetry := isLimited || (r.Retry && !isRejected)
-	isRetried := mayRetry && !(isRefused && message.isOversized)
+	if mayRetry {
+		r.report(report{"type": "retry", "text": message.ID})
+	}
+	// tutti requests an oversized message again, unless the service has refused it.
+	isRetried := mayRetry && !message.isOversized
 	message.wasTried = true
 	if isRetried {
 		s.retries = append(s.retries, message.outgoing)
@@ -876,7 +877,7 @@ func (r *runner[C]) receive(ctx context.Context, s *session, connection C, room 
 		r.fail(s, "receive", err)
 		r.change(func() {
 			if r.Connect != nil { // Otherwise the sends have connections of their own.
-				markFailed(s.sends...)
+				r.reportFailed(s.sends...)
 			}
 			r.unsubscribe(s, room)
 			// No connection can repair a Receive that tutti's own error has ended, so NoReconnect does not apply.

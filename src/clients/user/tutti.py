@@ -26,7 +26,6 @@ _MIN_DELAY = 0.2
 _DEFAULT_MAX_DELAY = 3.2
 _MAX_RETRY_AFTER = 86400  # A longer wait could overflow a timer.
 _DEFAULT_TIMEOUT = 5.0
-_REFUSAL_TIME = 1.0  # A send that fails within this time of its call is a refusal.
 _WORK_TIME = 0.1  # A failing handler works for this time first, so that further messages queue up in the library.
 _SIGNATURES = (
     "connect(login), send(connection, message), edit(connection, message), delete(connection, deletion), "
@@ -239,19 +238,7 @@ class _Call:
         return self._value
 
 
-class _Send:
-    """A call of `send` whose outcome is not reported yet."""
-
-    def __init__(self, session, write, connection, message):
-        self.message = message
-        self.is_refused = None  # Decided when the send or its connection first fails.
-        self._called = time.monotonic()
-        self.call = _Call(session, write, session, connection, message)
-
-    def mark_failed(self):
-        """A closed connection is an answer too, even if `send` goes on waiting until its timeout."""
-        if self.is_refused is None:
-            self.is_refused = time.monotonic() - self._called <= _REFUSAL_TIME
+_Send = collections.namedtuple("_Send", "message call")  # A call of `send` whose outcome is not reported yet.
 
 
 class _Session:
@@ -502,12 +489,14 @@ class _Client:
             self._changed.notify_all()
 
     def _handle(
-        self, kind, room=None, text=None, name=None, arguments=None, isOn=None, change=None, id=None, isOversized=False
+        self, kind, room=None, text=None, name=None, arguments=None, isOn=None, change=None, id=None, **flags
     ):
         if kind == "broadcast":
             message = Message(room, text.split(" ", 1)[0], text)
             self._outbox.append(message)
-            if isOversized:
+            if flags.get("isRetry"):
+                self._tried.add(message.id)
+            if flags.get("isOversized"):
                 self._oversized.add(message.id)
         elif kind in _TARGETS:
             fields = dict(room=room, id=id, text=text, name=name)
@@ -557,7 +546,8 @@ class _Client:
             work = (self._commands or self._outbox).popleft()
             if isinstance(work, Message):
                 session.may_overlap = False
-                session.sends.append(_Send(session, self._write, connection, work))
+                self._report(type="sending", text=work.id)
+                session.sends.append(_Send(work, _Call(session, self._write, session, connection, work)))
                 self._changed.notify_all()
                 return True
         (self._perform if isinstance(work, Command) else self._change)(session, connection, work)
@@ -636,12 +626,12 @@ class _Client:
         reason = str(error) if is_rejected else _describe(error)
         if is_rejected and message.id not in self._tried:
             return self._report(type="rejected", text=message.text, reason=reason)
-        if not isinstance(error, _GivenUp):
-            send.mark_failed()
-        if send.is_refused:
-            self._report(type="refused", text=message.text)
-        is_final = is_rejected or (send.is_refused and is_oversized)
-        is_retried = (is_limited or self._definition.retry) and not is_final
+        # tutti decides whether the failure is a refusal. If not, it requests an oversized message again.
+        self._report(type="send-abandoned" if isinstance(error, _GivenUp) else "send-failed", text=message.id)
+        may_retry = is_limited or (self._definition.retry and not is_rejected)
+        if may_retry:
+            self._report(type="retry", text=message.id)
+        is_retried = may_retry and not is_oversized
         self._tried.add(message.id)
         if is_retried:
             session.retries.append(message)
@@ -769,7 +759,8 @@ class _Client:
             # Without `connect`, the sends have connections of their own.
             if step in ("the connection", "receive") and self._definition.connect is not None:
                 for send in session.sends:
-                    send.mark_failed()
+                    # A closed connection is an answer too, even if `send` goes on waiting until its timeout.
+                    self._report(type="send-failed", text=send.message.id)
             self._unsubscribe(session, lost_rooms)
             if self._definition.reconnect:
                 self._end(session)

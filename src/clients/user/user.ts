@@ -75,7 +75,7 @@ export const user = {
 
   /**
    * Reports that a send has failed within a second of its start. Follow it with `unknown`, or with a retry. Only a client
-   * with an outbox needs this, because tutti otherwise counts that second from the request.
+   * with an outbox needs this, because tutti otherwise counts that second from the request. `defineClient` does not need it.
    *
    * @example
    * if (response.status === 503 && Date.now() - startMs <= 1000) user.refused(text);

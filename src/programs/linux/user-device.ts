@@ -9,6 +9,7 @@ import { shorten } from '../../base/cut.ts';
 import { escapeControls } from '../../base/escape.ts';
 import { tabActions } from '../../simulator/index.ts';
 import type { MachineEvent } from '../machine/guest.ts';
+import { sendReportTypes } from '../machine/user-messages.ts';
 import { OpenDescription, POLLIN, POLLOUT } from './descriptors/description.ts';
 import type { Call } from './kernel/call.ts';
 import type { Kernel, Subsystem } from './kernel/kernel.ts';
@@ -75,7 +76,7 @@ const reportSchema = z.discriminatedUnion('type', [
     outcome: z.enum(['acknowledged', 'rejected', 'unknown']),
     reason: optional(text),
   }),
-  z.strictObject({ type: z.enum(['acknowledged', 'rejected', 'unknown', 'refused']), text, reason: optional(text) }),
+  z.strictObject({ type: z.enum(sendReportTypes), text, reason: optional(text) }),
   z.strictObject({ type: z.enum(['subscribed', 'unsubscribed', 'reloaded']), room: text }),
   z.strictObject({
     type: z.literal('returned'),

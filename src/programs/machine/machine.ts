@@ -99,7 +99,6 @@ export class ProgramMachine implements Machine<MachinePacket> {
     this.#host = host;
     this.#options = options;
     this.#bootUs = host.nowUs();
-    this.#users = new Users(host, options, (request) => notify({ type: 'request', request }));
     this.page = new MachinePage(host, (request) => notify({ type: 'request', request }));
     this.#files = new FileSystem({
       ...options.diskImage,
@@ -112,6 +111,7 @@ export class ProgramMachine implements Machine<MachinePacket> {
     const { socketFiles } = this.#files;
     const beforeSend = () => this.#process?.passCrashPoint('send');
     this.#network = new NetworkStack({ host, hosts, diagnostics, notify, socketFiles, beforeSend });
+    this.#users = new Users(host, options, this.#network.meter, (request) => notify({ type: 'request', request }));
     diagnostics.connections = () => this.#network.connections();
     diagnostics.activity = () => this.#describeActivity();
   }

@@ -142,13 +142,10 @@ export class UserAdapter {
         break;
       case 'acknowledged':
       case 'rejected':
-      case 'refused':
       case 'unknown': {
         const messageId = messageIdOf(encoder.encode(report.text));
         const room = this.#roomOf.get(messageId);
-        if (room === undefined) break;
-        if (report.type === 'refused') observe.refused(room, messageId);
-        else observe.outcome(room, messageId, report.type, report.reason);
+        if (room !== undefined) observe.outcome(room, messageId, report.type, report.reason);
         break;
       }
       case 'changed':
@@ -163,7 +160,8 @@ export class UserAdapter {
       case 'sometimes':
         observe.sometimes(report.name);
         break;
-      default:
+      case 'subscribed':
+      case 'unsubscribed':
         observe[report.type](report.room);
     }
   }

@@ -29,8 +29,14 @@ type Action =
   | { readonly kind: 'setup'; readonly names: readonly string[]; readonly rooms: readonly string[] }
   | { readonly kind: 'start'; readonly setup: unknown }
   | ({ readonly kind: 'login' } & ClientAssignment)
-  /** With `isOversized`, the service may refuse the message because of its size, so a refusal is not retried. */
-  | { readonly kind: 'broadcast'; readonly room: string; readonly text: string; readonly isOversized?: true }
+  /** With `isOversized`, the client leaves each retry to tutti, which then repeats the request with `isRetry`. */
+  | {
+      readonly kind: 'broadcast';
+      readonly room: string;
+      readonly text: string;
+      readonly isOversized?: true;
+      readonly isRetry?: true;
+    }
   /** `removed`: another client is asked to kick this one. */
   | { readonly kind: 'join' | 'leave' | 'removed'; readonly room: string }
   /** `change` is the number for the report `changed`. */
@@ -78,6 +84,32 @@ export type PageAnswer =
   | { readonly type: 'trace'; readonly zip: string }
   | { readonly type: 'trace-end'; readonly problem?: string | undefined };
 
+export const sendReportTypes = [
+  // The client calls the service.
+  'sending',
+  // That call or its connection has failed, or the client has stopped waiting. `retry` or an outcome follows.
+  'send-failed',
+  'send-abandoned',
+  // The client wants to repeat the send.
+  'retry',
+  // The client has decided by itself that the send is a refusal.
+  'refused',
+  'acknowledged',
+  'rejected',
+  'unknown',
+] as const;
+
+export interface SendReport {
+  readonly type: (typeof sendReportTypes)[number];
+  /** The text of the message, or only its id. */
+  readonly text: string;
+  readonly reason?: string | undefined;
+}
+
+export function isSendReport(report: UserReport): report is SendReport {
+  return sendReportTypes.some((type) => type === report.type);
+}
+
 /** A call of `tutti/user`. `listens` subscribes to a kind of request. */
 type Report =
   | { readonly type: 'listens'; readonly kind: string }
@@ -101,12 +133,7 @@ type Report =
   /** Another document is in front of a page's user. Its list is empty, like that of a new process. */
   | { readonly type: 'reloaded'; readonly room: string }
   | ({ readonly type: 'shows'; readonly room: string } & ReportedList)
-  /** `refused`: the send has failed within a second of its call. An outcome or a retry follows. */
-  | {
-      readonly type: 'acknowledged' | 'rejected' | 'unknown' | 'refused';
-      readonly text: string;
-      readonly reason?: string | undefined;
-    }
+  | SendReport
   | {
       readonly type: 'changed';
       readonly change: number;

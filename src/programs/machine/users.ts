@@ -8,10 +8,12 @@ import type { NodeId, Observer, Operation } from '../../contract/index.ts';
 import type { MachineHost, TabAction } from '../../simulator/index.ts';
 import { recordContractViolation } from '../../simulator/sandbox/guard.ts';
 import type { Diagnostics } from './diagnostics.ts';
+import type { LinkMeter } from './network/index.ts';
 import { RequestQueue } from './request-queue.ts';
+import { SendAttempts } from './send-attempts.ts';
 import type { SharedSetup } from './shared-setup.ts';
 import type { UserAdapter } from './user-adapter.ts';
-import type { UserReport, UserRequest } from './user-messages.ts';
+import { isSendReport, type UserReport, type UserRequest } from './user-messages.ts';
 
 /** Logins come at this rate, so that the start of a run is no storm. */
 const logins = { count: 10, everyUs: 1_000 };
@@ -40,6 +42,7 @@ interface User {
   readonly id: NodeId;
   readonly adapter: UserAdapter;
   readonly requests: RequestQueue;
+  readonly attempts: SendAttempts;
   readonly observe: Observer;
 }
 
@@ -58,6 +61,7 @@ export class Users {
   constructor(
     host: MachineHost,
     { users, diagnostics, clientSetup }: UsersOptions,
+    meter: LinkMeter,
     deliver: (request: UserRequest) => void,
   ) {
     this.#program = diagnostics.name;
@@ -68,7 +72,8 @@ export class Users {
       const { device, shared } = adapter.assignment ?? {};
       const deliverOwn = shared && device ? (request: UserRequest) => deliver({ ...request, device }) : deliver;
       const requests = new RequestQueue(host, diagnostics, deliverOwn);
-      const user = { id, adapter, requests, observe: host.observerOf(id) };
+      const observe = host.observerOf(id);
+      const user = { id, adapter, requests, attempts: new SendAttempts(meter, requests, observe), observe };
       this.#byId.set(id, user);
       this.#byDevice.set(device, user);
     }
@@ -91,6 +96,7 @@ export class Users {
   request(id: NodeId, operation: Operation): void {
     const user = defined(this.#byId.get(id), 'the user');
     if (operation.kind === 'read') this.#readers.set(operation.read, user);
+    if (operation.kind === 'broadcast') user.attempts.requested(operation);
     const request = user.adapter.request(operation, user.observe);
     if (request !== undefined) user.requests.add(request);
   }
@@ -142,7 +148,8 @@ export class Users {
     if (isWorking(report) && !this.#awaitsStart) this.#setup.onTold(this.#program);
     const users = this.#authorsOf(report);
     if (users.length === 0) recordContractViolation('misused', needsDefineClient, undefined);
-    for (const { id, adapter, requests, observe } of users) {
+    for (const { id, adapter, requests, attempts, observe } of users) {
+      if (isSendReport(report)) attempts.report(report);
       if (report.type === 'handler-failed') this.#host.onHandlerError(id, messageIdOf(Buffer.from(report.text)));
       else adapter.report(report, observe);
       if (report.type === 'failed') this.#host.onClientFailure(id);

@@ -161,8 +161,37 @@ function suite(command: object): void {
       expect(result.counts.exempted).toEqual([{ kind: 'lost', reason: 'refused', count: 6 }]);
     });
 
+    it.each(['', 'retry'])('may take seconds on the link: %s', (traits) => {
+      const network = { bandwidth: { rate: '8KiB/s', buffer: '1MiB' } };
+      const slowLink = {
+        ...keys,
+        network,
+        'at-least': { queued: 0 },
+        operations: [
+          { ...large, size: '20B' },
+          { ...large, size: '10kB' },
+          // The limit of the bandwidth ends with the last operation.
+          { ...large, at: '5s', size: '20B' },
+        ],
+      };
+      const result = run(command, `refuses-large ${traits}`, slowLink);
+      expect(outcomeOf(result)).toBe('passed');
+      expect(result.counts.exempted).toEqual([{ kind: 'lost', reason: 'refused', count: 1 }]);
+    });
+
     it('must get their answer in time', () => {
       expect(outcomeOf(run(command, 'refuses-large slowly', keys))).toBe('send-failed');
+    });
+
+    it('must get their answer in time, also if they are retried', () => {
+      const two = {
+        ...keys,
+        operations: [
+          { ...large, size: '20B' },
+          { ...large, count: 2 },
+        ],
+      };
+      expect(outcomeOf(run(command, 'refuses-large slowly retry', two))).toBe('send-failed');
     });
   });
 

@@ -59,6 +59,63 @@ describe('at a size that the scenario does not state', () => {
   });
 });
 
+describe('on a slow link', () => {
+  const oneWay = (time: string) => ({ min: time, p50: time, p90: time, p99: time, max: time });
+  const networks = {
+    fast: {},
+    narrow: { latency: oneWay('50ms'), bandwidth: { rate: '128KiB/s', buffer: '4MiB' } },
+    'too narrow for the timeout': { bandwidth: { rate: '32KiB/s', buffer: '4MiB' } },
+    distant: { latency: oneWay('600ms') },
+  };
+
+  function resultOf(network: keyof typeof networks, traits: string, size = '200kB', count = 1) {
+    const keys = {
+      network: networks[network],
+      heal: { within: '15s' },
+      'at-least': { queued: 0 },
+      workload: { 'guaranteed-size': '200B' },
+      operations: [
+        { at: '0s', client: 'c1', broadcast: 'general' },
+        { at: '3s', client: 'c1', broadcast: 'general', size, count },
+        // The limit of the bandwidth ends with the last operation.
+        { at: '12s', client: 'c1', broadcast: 'general' },
+      ],
+    };
+    return simulate(join(project(traits, keys), 'tutti.yaml'));
+  }
+
+  it.each([
+    ['narrow', 'refuses-large', '200kB'],
+    ['narrow', 'retry closes-at-large', '200kB'],
+    ['narrow', 'inflates refuses-large', '150kB'],
+    ['too narrow for the timeout', 'retry refuses-large', '200kB'],
+    ['distant', 'retry refuses-large', '3kB'],
+    ['distant', 'pings refuses-large', '200kB'],
+  ] as const)('a prompt answer is a refusal: %s, %s', (network, traits, size) => {
+    const result = resultOf(network, traits, size);
+    expect(outcomeOf(result)).toBe('passed');
+    expect(result.counts.exempted).toEqual([{ kind: 'lost', reason: 'refused', count: 1 }]);
+  });
+
+  it.each([
+    ['narrow', 'refuses-large slowly'],
+    ['narrow', 'pings ignores-large'],
+    ['narrow', 'retry ignores-large'],
+    ['distant', 'pings refuses-large slowly'],
+  ] as const)('a late answer is none: %s, %s', (network, traits) => {
+    expect(outcomeOf(resultOf(network, traits))).toBe('send-failed');
+  });
+
+  it("the client's own short timeout is no answer", () => {
+    expect(outcomeOf(resultOf('fast', 'impatient ignores-large', '3kB', 2))).toBe('send-failed');
+  });
+
+  it('a message is retried after a late answer', () => {
+    const result = resultOf('narrow', 'retry refuses-large slowly once');
+    expect([outcomeOf(result), result.counts.exempted, result.outcomes.unknown]).toEqual(['passed', [], 0]);
+  });
+});
+
 it('a stated capacity explains a send that times out, if the server has reached it', () => {
   const outcomeWith = (traits: string, capacity: number) => {
     const keys = { workload: { broadcasts: 60, every: '1ms' } };

@@ -5,12 +5,16 @@ import type { MachineHost } from '../../../simulator/index.ts';
 import type { OpenConnection } from '../diagnostics.ts';
 import type { Hosts } from './hosts.ts';
 import { InterfaceCounters } from './interface-counters.ts';
+import { LinkMeter } from './link-meter.ts';
 import { type MachinePacket, resetFor, type Syn, type TcpSegment } from './packets.ts';
 import { type Medium, TcpConnection, type TcpEnvironment } from './tcp.ts';
 
 /** The simulator's network, timers and randomness for one machine. */
 export interface NetworkHost
-  extends Pick<MachineHost<MachinePacket>, 'id' | 'send' | 'setTimer' | 'clearTimer' | 'monotonicUs' | 'traceSocket'> {
+  extends Pick<
+    MachineHost<MachinePacket>,
+    'id' | 'send' | 'setTimer' | 'clearTimer' | 'monotonicUs' | 'nowUs' | 'traceSocket'
+  > {
   /**
    * A decision that depends on the seed, `name` and the call count. `draw` maps a random uint32 to the result.
    * Shrinking sets the result to 0.
@@ -23,6 +27,7 @@ export type LinkState = 'up' | 'down' | 'silent';
 
 export class ConnectionTable {
   readonly counters = new InterfaceCounters();
+  readonly meter: LinkMeter;
   /** Grows after a connection to another machine has closed while a process holds it. */
   closedCount = 0;
   readonly #host: NetworkHost;
@@ -35,6 +40,8 @@ export class ConnectionTable {
   constructor(host: NetworkHost, hosts: Hosts) {
     this.#host = host;
     this.#hosts = hosts;
+    this.meter = new LinkMeter(() => host.nowUs());
+    hosts.linkMeters.set(host.id, this.meter);
   }
 
   get link(): LinkState {
@@ -95,11 +102,13 @@ export class ConnectionTable {
 
   send(peer: NodeId, packet: MachinePacket): void {
     this.counters.sent.add(packet);
+    if ('connection' in packet) this.#hosts.linkMeters.get(peer)?.onDeparture(packet);
     this.#host.send(peer, packet);
   }
 
   /** Returns whether the packet belongs to a connection. */
   deliver(packet: TcpSegment): boolean {
+    this.meter.onArrival(packet);
     const connection = this.#remote.get(packet.connection)?.connection;
     if (connection === undefined) return false;
     connection.receive(packet);
@@ -122,6 +131,7 @@ export class ConnectionTable {
     if (this.#unflushed.size === 0) return;
     for (const connection of this.#unflushed) {
       connection.flush();
+      this.meter.update(connection);
       if (connection.state !== 'closed') continue;
       if (this.#remote.get(connection.id)?.connection === connection) this.#remote.delete(connection.id);
     }

@@ -8,6 +8,7 @@ import { defined } from '../../../base/assert.ts';
 import type { NodeId } from '../../../contract/index.ts';
 import { addressOf } from './addresses.ts';
 import { Fences } from './fences.ts';
+import type { LinkMeter } from './link-meter.ts';
 
 type Transport = 'tcp' | 'udp';
 
@@ -30,6 +31,8 @@ interface Route {
 
 export class Hosts {
   readonly fences = new Fences();
+  /** For each machine, the meter of its latest boot. */
+  readonly linkMeters = new Map<NodeId, LinkMeter>();
   /** A machine opens a connection or a UDP flow to another. */
   onRoute: (from: NodeId, to: NodeId, transport: Transport) => void = () => undefined;
   /** A machine has a TCP port that is open to others. */

@@ -7,5 +7,6 @@
 export { addressOf } from './addresses.ts';
 export type { LinkState } from './connection-table.ts';
 export { Hosts } from './hosts.ts';
+export type { LinkMeter, Upload } from './link-meter.ts';
 export { codec, type MachinePacket } from './packets.ts';
 export { NetworkStack } from './stack.ts';

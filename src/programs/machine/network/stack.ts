@@ -24,6 +24,7 @@ import type {
 import { ConnectionTable, type LinkState, type NetworkHost } from './connection-table.ts';
 import type { Hosts } from './hosts.ts';
 import type { InterfaceCounters } from './interface-counters.ts';
+import type { LinkMeter } from './link-meter.ts';
 import { type MachinePacket, resetFor, type Syn, type TcpSegment } from './packets.ts';
 import { ListenBacklog, MachineSocket } from './socket.ts';
 import type { TcpConnection } from './tcp.ts';
@@ -117,6 +118,10 @@ export class NetworkStack {
 
   get counters(): InterfaceCounters {
     return this.#table.counters;
+  }
+
+  get meter(): LinkMeter {
+    return this.#table.meter;
   }
 
   get connectionCount(): number {

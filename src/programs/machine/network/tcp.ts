@@ -73,6 +73,21 @@ export class TcpConnection {
     return this.state === 'established' && !this.#sender.isShutDown ? this.#sender.freeBytes : 0;
   }
 
+  /** A SYN is in flight too. A byte is settled once it is acknowledged, or its connection is closed. */
+  get outbound(): {
+    readonly writtenBytes: number;
+    readonly settledBytes: number;
+    readonly isInFlight: boolean;
+  } {
+    const { acknowledged, bufferedBytes, isInFlight } = this.#sender;
+    const isOpen = this.state !== 'closed';
+    return {
+      writtenBytes: acknowledged + bufferedBytes,
+      settledBytes: isOpen ? acknowledged : acknowledged + bufferedBytes,
+      isInFlight: this.state === 'syn-sent' || (isOpen && isInFlight),
+    };
+  }
+
   get isReadable(): boolean {
     return this.#receiver.unreadBytes > 0 || this.#receiver.isAtEof || this.state === 'closed';
   }

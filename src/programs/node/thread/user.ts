@@ -2,7 +2,6 @@
 import type { UserReport } from '../../machine/user-messages.ts';
 import { keepAlive, subscribe } from './event-loop.ts';
 import { errorOf, simulatorOneWay } from './system.ts';
-import { monotonicUs } from './time.ts';
 
 type Listener = (request: object) => unknown;
 
@@ -16,7 +15,6 @@ export function installUserApi(): void {
       listeners.set(kind, [...(listeners.get(kind) ?? []), listener]);
       keepAlive(listeners, true);
     },
-    nowMs: () => monotonicUs() / 1_000,
     report: (report: UserReport) => simulatorOneWay.process.report(report),
     assert(condition: unknown, description: string) {
       if (!condition) simulatorOneWay.process.reportViolation('asserted', description, errorOf(new Error(description)));
