@@ -120,7 +120,11 @@ export const lineSchema = z.discriminatedUnion('event', [
   line('compared', 'two devices of one user have caught up, and must have equal states', { node, room, peer: node }),
   line('acknowledged', 'the sender gets the acknowledgement', { message: subject }),
   line('rejected', 'the sender learns that nobody will get the message', { message: subject }),
-  line('refused', 'a send fails within a second of its call; a retry or an outcome follows', { message }),
+  line(
+    'refused',
+    'a send fails within a second of its call, plus its time on the link; a retry or an outcome follows',
+    { message },
+  ),
   line('unknown', 'the sender gives up, or retries a job; the message may still be delivered', { message: subject }),
   line('joined', 'the node is a member from here on; its earlier deliveries no longer count', { node, room }),
   line('left', 'the node has left, and must get no later message of the room', { node, room }),

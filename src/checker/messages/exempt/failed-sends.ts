@@ -11,7 +11,7 @@ import { type Interval, type MessageRecord, never } from '../records.ts';
 import type { Disturbance, Disturbances } from './disturbances.ts';
 import { effects } from './disturbances.ts';
 
-/** The client libraries have the same limit. */
+/** `SendAttempts` has the same limit. */
 const refusalUs = 1_000_000;
 
 interface ExcusedFailure {
@@ -34,7 +34,7 @@ export class FailedSends {
     if (message.mayBeRefused) this.#lastRefusable.set(message.sender, message);
   }
 
-  /** A client with an outbox calls `send` long after the request, so it reports its refusals itself. */
+  /** An outbox or a slow link can put a refusal long after the request, so the history has an event for it. */
   refused(message: MessageRecord, position: HistoryPosition): void {
     this.#add(message, position, true);
   }
