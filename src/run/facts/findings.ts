@@ -46,7 +46,8 @@ export function findingsOf(execution: Execution): ExecutionFindings {
     (exit) => !failures.some((each) => checker.allowsExitAfter(each, exit, isRecent(each, exit))),
   );
   const stalls = phases.stuckReasons.map((reason) => identify(stallOf(reason, execution), reason.noticed));
-  const linked = [ofChecker, exits].map((some) => some.map((finding) => linkedToStall(finding, stalls)));
+  const ofMessages = ofChecker.map((finding) => linkedToExit(finding, exits, execution));
+  const linked = [ofMessages, exits].map((some) => some.map((finding) => linkedToStall(finding, stalls)));
   const findings = [...linked, stalls].flatMap((some) => mergeViolations(some, asOneFinding)).sort(consequencesLast);
   if (!isLong(execution.simulator.events, execution.system.cost)) return { ...facts, findings };
   return { ...facts, findings: findings.map((finding) => withTracedIds(finding, checker.messages)) };
@@ -111,6 +112,17 @@ function exitsOf({ diagnosis, checker }: Execution, which: 'fatal' | 'allowed'):
     ...exit,
     ...checker.identifyFailure(exit.check, itemAt(exit.nodes, 0), origin),
   }));
+}
+
+/** A crash excuses no failed send. But a send that fails just after it shows no second bug. */
+function linkedToExit(finding: Finding, exits: readonly Finding[], { checker, scenario }: Execution): Finding {
+  const { kind, causedBy, messageId = '' } = finding;
+  const failedUs = kind === 'send-failed' ? checker.messages.messages.get(messageId)?.outcomeUs : undefined;
+  if (failedUs === undefined || causedBy !== undefined) return finding;
+  const exit = exits.find(
+    ({ test, atUs }) => test === finding.test && atUs <= failedUs && failedUs - atUs < scenario.heal.withinUs,
+  );
+  return exit === undefined ? finding : asConsequence(finding, exit, true);
 }
 
 /**

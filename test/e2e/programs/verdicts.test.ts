@@ -198,6 +198,14 @@ describe('a program that exits by itself', () => {
     expect(run.findings[0]?.where).toMatch(/server.cjs:\d+/);
   });
 
+  it.each([
+    ['exit-0', 'send-failed'],
+    ['exit-1', 'threw'],
+  ])('excuses no failed send, which is no second finding after a crash: %s', (trait, key) => {
+    const { findings } = runChat(`${trait} give-up`, oneSender);
+    expect(causesOf(findings).map((finding) => finding.key.name)).toEqual([key]);
+  });
+
   it('has not crashed if it throws while it shuts down', () => {
     const run = runChat('throw-at-exit skip', { faults: [{ at: '2s', signal: 'server', restart: '100ms' }] });
     expect(outcomeOf(run)).toBe('out-of-order');

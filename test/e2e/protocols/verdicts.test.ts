@@ -33,6 +33,33 @@ describe('a protocol', () => {
   );
 });
 
+describe('a deadline of channel-servers', () => {
+  const checksOf = (...run: Parameters<typeof simulate>) => simulate(...run).findings.map(({ check }) => check);
+  const base = { protocol: 'channel-servers', topology: { clients: 3, rooms: ['general'] } };
+  const deadlines = { delivery: '1s' };
+
+  it('is missed by a slow commit', () => {
+    const latency = { min: '100ms', p50: '100ms', p90: '100ms', p99: '100ms', max: '100ms' };
+    const workload = { from: '5s', broadcasts: 3, every: '3s' };
+    expect(checksOf({ ...base, deadlines, workload, disk: { latency }, settings: { retryUs: 2e6 } })).toEqual(['late']);
+  });
+
+  it.each([1, 2, 3])('is met while the database is down for longer, in seed %i', (seed) => {
+    const workload = { from: '1s', broadcasts: 30, every: '200ms' };
+    const faults = [{ at: '2s', crash: 'db', restart: '3s' }];
+    expect(simulate({ ...base, deadlines, workload, faults }, { seed }).verdict).toBe('passed');
+  });
+
+  it.each([{}, { deadlines }])('is missed if only a message at 9 s reveals a lost publish: %j', (stated) => {
+    const operations = ['500ms', '9s'].map((at) => ({ at, client: 'c1', broadcast: 'general' }));
+    const latency = { min: '10ms', p50: '10ms', p90: '10ms', p99: '10ms', max: '10ms' };
+    const faults = [{ at: '500ms', partition: { from: ['web1', 'web2'], to: 'cs1' }, for: '100ms' }];
+    const scenario = { ...base, ...stated, operations, faults, network: { latency } };
+    expect(checksOf(scenario)).toEqual([]);
+    expect(checksOf(scenario, { mutant: 'no-polling' })).toEqual(['late']);
+  });
+});
+
 describe('a log', () => {
   it('may have messages that are named like probes', () => {
     const log = 'a broadcast probe-1 \n a delivered probe-1 \n b delivered probe-1';
@@ -70,7 +97,7 @@ describe('a durable subscription', () => {
   it('need not get the messages from before it began', () => {
     const run = runChat('session', lateAndOffline);
     expect(outcomeOf(run)).toBe('passed');
-    expect(run.counts.exempted).toMatchObject([{ kind: 'not-delivered', reason: 'not-subscribed' }]);
+    expect(run.counts.exempted).toMatchObject([{ kind: 'not-delivered', reason: 'absent' }]);
   });
 
   it('must get the messages that are sent while its client is offline', () => {
