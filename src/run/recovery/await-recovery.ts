@@ -5,8 +5,8 @@
  * 1. Programs start and become ready.
  * 2. Each pending message arrives, or is skipped by its receiver. No new message is sent meanwhile, because new traffic
  *    could release a stalled message.
- * 3. Probe messages get through, and nothing is pending. Each further round of probes first waits for the earlier
- *    ones, as in step 2.
+ * 3. Probe messages get through, and nothing is pending or under way. Each further round of probes first waits for the
+ *    earlier ones, as in step 2.
  */
 import { assert } from '../../base/assert.ts';
 import type { Coroutine } from '../coroutine.ts';
@@ -81,7 +81,10 @@ function* probe(options: RecoveryOptions, rules: RecoveryRules): Coroutine<Recov
   yield probeGapUs;
   const isDone = () => {
     // A connection may break at any time, so check on each poll whether more probe messages are needed.
-    if (!wait.awaitsProbes) return !rules.isPending() || wait.awaitsOnlyOverdue;
+    if (!wait.awaitsProbes) {
+      if (probes.isUnderWay && hasDrained(options)) probes.repeatOverdue(wait.stalledUs, heal.withinUs);
+      return !(probes.isUnderWay || rules.isPending()) || wait.awaitsOnlyOverdue;
+    }
     if (probes.isDue(wait.faultFreeUs, heal.withinUs) && hasDrained(options))
       probes.send(wait.faultFreeUs, heal.withinUs);
     return false;

@@ -2,6 +2,9 @@
  * Sends probe messages, which test that each room works again. A system may lose a message or never acknowledge it, so
  * probes are repeated in numbered rounds, with a backoff. They stop when each sender has got a probe through, and each
  * receiver has received a probe from another client. A sender whose acknowledgements have stopped must get one again.
+ *
+ * Repeated probes may then still be under way, as in a system that publishes one message a second. The run waits for
+ * each sender's latest probe, and repeats it only when nothing else arrives either.
  */
 import { defined } from '../../base/assert.ts';
 import type { MessageRecord, Receiver, RoomRecord } from '../../checker/index.ts';
@@ -99,6 +102,13 @@ interface Round {
   readonly firstNumber: number;
 }
 
+interface Turn {
+  readonly probed: ProbedRoom;
+  readonly node: NodeId;
+  /** The place of the sender among those of its room. */
+  readonly turn: number;
+}
+
 export class Probes {
   readonly #context: ProbeContext;
   /** The senders of these messages must get an acknowledgement, whereas a delivery is enough for other senders. */
@@ -108,6 +118,8 @@ export class Probes {
   #round = 0;
   #nextRoundUs = 0;
   #wasLastRound = false;
+  /** It doubles without a limit, so that it outgrows the pace of a slow system, whose backlog then ends. */
+  #overdueAfterUs = firstBackoffUs;
 
   constructor(context: ProbeContext) {
     this.#unanswered = unansweredMessages(context);
@@ -125,6 +137,11 @@ export class Probes {
     return this.#rooms.findLast((probed) => this.#waitingIn(probed) !== undefined) !== undefined;
   }
 
+  /** Whether the latest probe of a sender has neither arrived nor failed. */
+  get isUnderWay(): boolean {
+    return this.#rooms.some((probed) => this.#underWayIn(probed).length > 0);
+  }
+
   /** Whether the message is a probe of a later round than the first. */
   isRetry(messageId: MessageId): boolean {
     return this.#retries.has(messageId);
@@ -140,14 +157,25 @@ export class Probes {
 
   /** Sends a round of probe messages if one is due. */
   send(stalledUs: number, limitUs: number): void {
-    const { simulator } = this.#context;
     if (!this.isDue(stalledUs, limitUs)) return;
     this.#wasLastRound = stalledUs >= limitUs;
+    const due = this.#waiting().flatMap(({ probed, probers, cannotSend, cannotReceive, unacknowledged }) =>
+      turnsOf(probed, cannotReceive.length > 0 ? probers : [...cannotSend, ...unacknowledged]),
+    );
+    this.#sendRound(due, limitUs);
+  }
+
+  /** Repeats the probes that are under way, if the time without progress suggests that they are lost. */
+  repeatOverdue(stalledUs: number, limitUs: number): void {
+    if (stalledUs < this.#overdueAfterUs || this.#context.simulator.nowUs < this.#nextRoundUs) return;
+    this.#overdueAfterUs *= 2;
+    const due = this.#rooms.flatMap((probed) => turnsOf(probed, this.#underWayIn(probed)));
+    this.#sendRound(due, limitUs);
+  }
+
+  #sendRound(due: Turn[], limitUs: number): void {
+    const { simulator } = this.#context;
     const round = this.#beginRound();
-    const due = this.#waiting().flatMap(({ probed, probers, cannotSend, cannotReceive, unacknowledged }) => {
-      const senders = cannotReceive.length > 0 ? probers : [...cannotSend, ...unacknowledged];
-      return senders.map(({ node }, turn) => ({ probed, node, turn }));
-    });
     const gapUs = Math.min(probeGapUs, Math.floor(maxRoundUs / Math.max(1, due.length)));
     // The rooms take turns, so that the probes of one room are far apart.
     for (const [index, { probed, node }] of due.sort((one, other) => one.turn - other.turn).entries())
@@ -232,7 +260,9 @@ export class Probes {
   }
 
   #sendIfDue(probed: ProbedRoom, node: NodeId, round: Round): void {
-    if (this.#rooms.includes(probed) && this.#waitingIn(probed) !== undefined) this.#sendOne(probed, node, round);
+    if (!this.#rooms.includes(probed)) return;
+    const isUnderWay = this.#underWayIn(probed).some((prober) => prober.node === node);
+    if (isUnderWay || this.#waitingIn(probed) !== undefined) this.#sendOne(probed, node, round);
   }
 
   #sendOne(probed: ProbedRoom, node: NodeId, round: Round): void {
@@ -249,21 +279,28 @@ export class Probes {
     return this.#rooms.flatMap((probed) => this.#waitingIn(probed) ?? []);
   }
 
+  #underWayIn(probed: ProbedRoom): readonly Receiver[] {
+    return probed.probers.filter((prober) => {
+      const latest = probed.probes.findLast(({ sender }) => sender === prober.node);
+      const isOpen = latest !== undefined && latest.outcome === undefined && !isAccepted(latest, probed);
+      return isOpen && this.#mustWork(prober, probed);
+    });
+  }
+
+  #mustWork({ node, state }: Receiver, { room }: ProbedRoom): boolean {
+    const { checker, damage } = this.#context;
+    return state === 'member' && !(damage?.isExceeded && checker.isOutsideModel({ nodes: [node], room: room.name }));
+  }
+
   #waitingIn(probed: ProbedRoom): Waiting | undefined {
-    const { checker } = this.#context;
-    const { room, members, probes } = probed;
-    const isOutsideModel = this.#context.damage?.isExceeded === true;
-    const mustWork = ({ node, state }: Receiver) =>
-      state === 'member' && !(isOutsideModel && checker.isOutsideModel({ nodes: [node], room: room.name }));
-    // The only member of a room is its only receiver, so a delayed echo of its own message counts as a delivery.
-    const isAccepted = (probe: MessageRecord) =>
-      probe.committedSeq !== never || (members.length === 1 && probe.hasLateEcho);
+    const { probes } = probed;
+    const mustWork = (member: Receiver) => this.#mustWork(member, probed);
     const probers = probed.probers.filter(mustWork);
     // A failed probe is a doubt until a later one arrives, even if an earlier one did.
-    const isDecisive = (probe: MessageRecord) => isAccepted(probe) || probe.outcome === 'unknown';
+    const isDecisive = (probe: MessageRecord) => isAccepted(probe, probed) || probe.outcome === 'unknown';
     const cannotSend = probers.filter(({ node }) => {
       const latest = probes.findLast((probe) => probe.sender === node && isDecisive(probe));
-      return latest === undefined || !isAccepted(latest);
+      return latest === undefined || !isAccepted(latest, probed);
     });
     const working = probers.filter((prober) => !cannotSend.includes(prober));
     const cannotReceive = probers.length === 0 ? [] : this.#findCannotReceive(probed, working).filter(mustWork);
@@ -342,6 +379,15 @@ export class Probes {
     if (cannotSend.length > 0) return symptom('cannot-send', cannotSend, `could not send to ${room}`);
     return symptom('not-acknowledged', unacknowledged, `got no acknowledgement for a delivered message of ${room}`);
   }
+}
+
+function turnsOf(probed: ProbedRoom, senders: readonly Receiver[]): Turn[] {
+  return senders.map(({ node }, turn) => ({ probed, node, turn }));
+}
+
+/** The only member of a room is its only receiver, so a delayed echo of its own message counts as a delivery. */
+function isAccepted(probe: MessageRecord, { members }: ProbedRoom): boolean {
+  return probe.committedSeq !== never || (members.length === 1 && probe.hasLateEcho);
 }
 
 function countOf({ cannotSend, cannotReceive, unacknowledged }: Waiting): number {

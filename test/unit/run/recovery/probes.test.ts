@@ -1,4 +1,6 @@
 import { describe, expect, it } from 'vitest';
+import { simulate } from '../../../../src/api/index.ts';
+import { defineProtocol, type Message } from '../../../../src/contract/index.ts';
 import { execute } from '../../../../src/run/execution.ts';
 import { firstReadNumber } from '../../../../src/run/recovery/history-reader.ts';
 import { inlineScenario } from '../../../support/inline-scenario.ts';
@@ -62,6 +64,49 @@ describe('the probes of many rooms', () => {
     const { verdict, busiestNode } = run(statedOptions(idle));
     expect(verdict).toBe('passed');
     expect(busiestNode?.busyPpm).toBeLessThan(500_000);
+  });
+});
+
+describe('repeated probes', () => {
+  type Packet = { kind: 'request' | 'ordered'; message: Message };
+
+  /** A sequencer that publishes one message in each `paceUs`, and drops the `nth` request if `isDropped`. */
+  function runPaced(paceUs: number, isDropped: (nth: number) => boolean = () => false) {
+    const protocol = defineProtocol<Packet>({
+      name: 'paced',
+      model: { links: 'fifo', failures: 'none' },
+      guarantees: { persisted: false },
+      peer(host) {
+        const queue: Message[] = [];
+        let requestCount = 0;
+        const publish = () => {
+          const message = queue.shift();
+          if (message === undefined) return;
+          for (const peer of host.peers) host.send(peer, { kind: 'ordered', message });
+          if (queue.length > 0) host.setTimer('publish', paceUs, publish);
+        };
+        return {
+          broadcast: (message) => host.send(host.peers[0]!, { kind: 'request', message }),
+          receive(_from, { kind, message }) {
+            if (kind === 'ordered') host.deliver(message);
+            else if (!isDropped(++requestCount) && queue.push(message) === 1) host.setTimer('publish', paceUs, publish);
+          },
+        };
+      },
+    });
+    const workload = { broadcasts: 6, senders: ['c1', 'c2', 'c3'] };
+    return simulate({ protocol, topology: { clients: 3, rooms: 1 }, workload });
+  }
+
+  it.each([1, 3, 9])('are awaited while a sequencer publishes a message every %i s', (seconds) => {
+    expect(runPaced(seconds * 1_000_000)).toMatchObject({ verdict: 'passed', questions: [] });
+  });
+
+  it('are sent again if they are lost, before `heal.within` has passed', () => {
+    // Six messages and the first round of three probes arrive. That takes so long that more are sent.
+    const { verdict, virtualUs } = runPaced(1_000_000, (nth) => nth > 9 && nth <= 13);
+    expect(verdict).toBe('passed');
+    expect(virtualUs).toBeLessThan(18_000_000);
   });
 });
 
