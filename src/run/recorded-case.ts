@@ -54,9 +54,12 @@ function withRecordedActions(execution: Execution, overrides: readonly Override[
     } else pins.push(override);
   }
   const nameOf = (id: number) => simulator.nodes[id]?.name ?? '';
+  // Without generated operations, `from` says only when the capacities begin.
+  const hasCapacities = simulator.participants.some(({ capacity }) => capacity !== undefined);
+  const fromUs = hasCapacities ? given.workload.fromUs : 0;
   return {
     ...given,
-    workload: { ...given.workload, fromUs: 0, broadcasts: 0, reads: 0, membership: 0 },
+    workload: { ...given.workload, fromUs, broadcasts: 0, reads: 0, membership: 0 },
     adversary: { ...given.adversary, forUs: 0, broadcasts: 0, commands: [] },
     lastMessageNumber: phases.lastMessageNumber,
     operations: operations

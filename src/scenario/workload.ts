@@ -98,7 +98,7 @@ export const workloadSchema = mapping({
   from: quantity(duration)
     .prefault('0s')
     .describe(
-      'Time before the generated broadcasts, reads, joins and leaves begin, so that clients can connect first. It does not move operations or faults.',
+      'Time before the generated broadcasts, reads, joins and leaves begin, so that clients can connect first. Capacities begin then too, or with an earlier operation or fault. It does not move operations or faults.',
     ),
   every: quantityRange(duration).prefault('10ms').describe('Time between one broadcast and the next: 5ms or 2ms..9ms.'),
   senders: senders

@@ -456,6 +456,7 @@ export class Nemesis {
     assert(simulator.runningHost === undefined, 'a fault is injected between two handlers');
     const after = simulator.events;
     if (!kindOf(action).inject(action, injection)) return false;
+    simulator.beginCapacities();
     const nodes = injection.draw.hitNodes;
     this.#injectedFaults.push({ action, fault, when, atUs: simulator.nowUs, after, until: simulator.events, nodes });
     return true;

@@ -100,12 +100,7 @@ export class BacklogWatch {
     }));
   }
 
-  /**
-   * Capacity limits apply only from the start of the workload. Before that, tutti logs all users in at once, which real
-   * users would not do.
-   */
   onWorkloadStart(): void {
-    for (const node of this.#context.simulator.nodes) node?.limitToCapacity();
     if (this.#watched.length > 0) this.#scheduleSample();
   }
 

@@ -61,6 +61,7 @@ export interface SimulatorControl {
   /** The nodes that a disconnect may hit. */
   readonly participantsAndUsers: readonly FaultTarget[];
   schedule(timeUs: number, callback: () => void): void;
+  beginCapacities(): void;
   /** Whether more events are due in this microsecond. */
   readonly hasMoreEventsNow: boolean;
   readonly nodeControl: Omit<

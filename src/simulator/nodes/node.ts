@@ -61,10 +61,9 @@ export class SimNode {
   /** Events that its process has not handled yet, because it is paused, slow or busy. */
   work: ServiceQueue | undefined;
   /** The time that a node with a capacity spends on the network. Unlike a fault, it outlives the process and the heal. */
-  capacity: ServiceQueue | undefined;
+  readonly capacity: ServiceQueue | undefined;
   /** Defined while a protocol's node with a capacity has a process. Then `work` is defined too. */
   pacer: Pacer | undefined;
-  #busyTimeListener: BusyTimeListener | undefined;
 
   constructor(id: NodeId, spec: SimNodeSpec, clock: NodeClock, disk: SimDisk, runsOn?: SimNode) {
     this.id = id;
@@ -72,6 +71,7 @@ export class SimNode {
     this.clock = clock;
     this.disk = disk;
     this.runsOn = runsOn ?? this;
+    this.capacity = spec.capacity === undefined ? undefined : new ServiceQueue();
   }
 
   /** Whether neither a process nor a kernel takes packets. */
@@ -92,17 +92,13 @@ export class SimNode {
     return this.machine !== undefined || (this.state !== 'down' && this.incarnation === incarnation);
   }
 
-  /** Puts its capacity into effect, if it has one. */
+  /** Puts its capacity into effect, if it has one. Until then, the network costs the node no time. */
   limitToCapacity(): void {
-    if (this.spec.capacity === undefined || this.capacity !== undefined) return;
-    this.capacity = new ServiceQueue();
+    if (this.spec.capacity === undefined || this.capacity === undefined) return;
     this.capacity.costUs = Math.round(1_000_000 / this.spec.capacity);
-    this.capacity.busyTimeListener = this.#busyTimeListener;
   }
 
-  /** Works before and after the capacity has come into effect. */
   watchBusyTime(listener: BusyTimeListener | undefined): void {
-    this.#busyTimeListener = listener;
     if (this.capacity !== undefined) this.capacity.busyTimeListener = listener;
   }
 

@@ -40,7 +40,6 @@ export class ServiceQueues {
 
   /** Call it before the process of a protocol's node with a capacity boots. */
   pace(node: SimNode): void {
-    node.limitToCapacity();
     const work = this.#queueOf(node, 'work');
     node.mayQueueEvents = true;
     node.pacer = new Pacer({

@@ -188,6 +188,44 @@ describe('overload', () => {
   });
 });
 
+describe('the start of the capacities', () => {
+  /** The clients retry so eagerly that the gateway never recovers from a storm. */
+  const eager = {
+    protocol: 'channel-servers',
+    mutant: 'retry-without-backoff',
+    topology: { gateways: 1, clients: 60, rooms: 1, capacity: { gateway: 200 } },
+    settings: { batchUs: 200_000, pingUs: 3_000_000, retryUs: 50_000 },
+    network: { latency: 'zone' },
+    heal: { within: '5s' },
+    workload: { from: '10s', broadcasts: 1 },
+  } as const;
+
+  /** Each of two peers needs 100 ms for a packet, once the capacities have begun. */
+  const slow = { protocol: 'best-effort', topology: { clients: 2, rooms: 1, capacity: { client: 10 } } } as const;
+
+  it('is `workload.from`, so that the clients connect without a storm', () => {
+    expect(simulate({ ...eager, workload: { broadcasts: 1 } }).stuck?.cause).toBe('overloaded');
+    expect(simulate(eager).findings).toEqual([]);
+  });
+
+  it('is an earlier operation', () => {
+    const operations = [{ at: '1s', client: 'c1', broadcast: 'general' }] as const;
+    const { latencyUs } = simulate({ ...slow, workload: { from: '10s', broadcasts: 0 }, operations });
+    expect(latencyUs.max).toBeGreaterThanOrEqual(200_000);
+  });
+
+  it.each(['5s', '11s'] as const)('leaves a storm at %s as the cause, which shrinks and replays', (at) => {
+    const scenario = { ...eager, faults: [{ at, storm: 'clients', for: '1s', jitter: '0ms..1ms' }] } as const;
+    const result = simulate(scenario);
+    expect(result.stuck?.cause).toBe('overloaded');
+    const failure = shrink(result);
+    expect(failure.case.faults).toMatchObject([{ verb: 'storm' }]);
+    expect(failure.case.workload.fromUs).toBe(10_000_000);
+    expect(failure.case.healAtUs, 'the clients keep their time to connect').toBeGreaterThan(5_000_000);
+    expect(replay(failure, { scenario }).answer).toBe('occurs');
+  });
+});
+
 describe('the lessons of scale', () => {
   it('one gateway misses the deadline in a large room', () => {
     expect(checksOf(lesson('large-room', 'topology.gateways=1'))).toEqual(['late']);

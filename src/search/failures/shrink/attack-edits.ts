@@ -62,7 +62,7 @@ function cutFirstPeriods(given: Case, random: RandomStream): Case {
   const { timeoutUs } = given.adversary;
   const [{ fromUs: oldStartUs }] = random.oneOf(periodsOf(faults));
   // The protocol may need some time without faults, in which it elects its first leader.
-  const newStartUs = Math.min(oldStartUs, random.integer(0, 2) * timeoutUs);
+  const newStartUs = Math.min(oldStartUs, given.workload.fromUs + random.integer(0, 2) * timeoutUs);
   // After a shift by a round time, the faults probably meet the same phase of periodic timers.
   const roundUs = 10 ** (String(timeoutUs).length - 1);
   const shiftUs = Math.floor((oldStartUs - newStartUs) / roundUs) * roundUs;

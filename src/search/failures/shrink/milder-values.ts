@@ -77,7 +77,10 @@ function changedBodies(run: FailingRun, change: (body: string) => string): Edit 
     : undefined;
 }
 
-/** Shortens every idle period, in which no operation happens and no fault begins or ends, to at most `maxGapUs`. */
+/**
+ * Shortens every idle period, in which no operation happens and no fault begins or ends, to at most `maxGapUs`. The time
+ * before `workload.from` stays. Otherwise the clients would connect under the capacities, which is a storm of its own.
+ */
 function shorterGaps({ case: best, timesUs }: FailingRun, maxGapUs: number): Edit | undefined {
   const spanOf = (fault: RecordedFault) => {
     const fromUs = timesUs.get(nameOfFault(fault)) ?? 0;
@@ -90,9 +93,10 @@ function shorterGaps({ case: best, timesUs }: FailingRun, maxGapUs: number): Edi
     ...recordedOperationsOf(best).map(({ atUs }) => atUs),
     ...recordedFaultsOf(best).flatMap((fault) => Object.values(spanOf(fault))),
   ];
+  const idleSinceUs = (nth: number) => Math.max(best.workload.fromUs, busyTimesUs[nth - 1] ?? 0);
   const cuts = busyTimesUs
     .sort((a, b) => a - b)
-    .map((untilUs, nth) => ({ untilUs, us: untilUs - (busyTimesUs[nth - 1] ?? 0) - maxGapUs }))
+    .map((untilUs, nth) => ({ untilUs, us: untilUs - idleSinceUs(nth) - maxGapUs }))
     .filter(({ us }) => us > 0);
   if (cuts.length === 0) return undefined;
   const moved = (atUs: number) => cuts.reduce((rest, { untilUs, us }) => (untilUs <= atUs ? rest - us : rest), atUs);

@@ -9,12 +9,17 @@ const secondUs = 1_000_000;
 /** The gateways n1 and n2 need 1 ms for a unit of work. The clients n3 and n4 have no capacity. */
 function watched({ capacity } = { capacity: 1_000 as number | undefined }) {
   const roles = ['gateway', 'gateway', 'client', 'client'] as const;
+  const boot = () => ({ receive() {} });
+  const layout = roles.map((role, index) => ({
+    name: `n${index + 1}`,
+    role,
+    boot,
+    capacity: role === 'gateway' ? capacity : undefined,
+  }));
   const { simulator } = testSimulator(
-    roles.map(() => () => ({ receive() {} })),
-    { roles },
+    roles.map(() => boot),
+    { layout },
   );
-  const gateways = [simulator.node(1), simulator.node(2)];
-  for (const { spec } of gateways) Object.assign(spec, { capacity });
   // A capacity may come into effect before or after the start of the measurement.
   simulator.node(1).limitToCapacity();
   const loads = new TierLoads(simulator);

@@ -80,6 +80,8 @@ export class FakeSimulator implements SimulatorControl {
     this.#acts.push({ atUs, act });
   }
 
+  beginCapacities(): void {}
+
   get hasMoreEventsNow(): boolean {
     return this.#acts.some(({ atUs }) => atUs === this.nowUs);
   }

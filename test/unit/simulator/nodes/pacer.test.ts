@@ -15,6 +15,7 @@ function runWith(costUs: number, boots: readonly Boot[], act?: (simulator: Simul
   });
   const tracer = { record: (entry: TraceEntry) => entries.push(entry) };
   const { simulator } = testSimulator(boots, { layout, tracer, limits: { events: 1_000_000 } });
+  simulator.scheduleCapacities(0);
   act?.(simulator);
   simulator.run();
   const ofPaced = entries.filter(({ node }) => node === 1);
