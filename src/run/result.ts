@@ -91,7 +91,7 @@ export const stuckCauses = [
   'not-ready',
   // Programs are busy, and nothing gets through.
   'loop',
-  // A node stays saturated at its `capacity`.
+  // The backlog of a node with a `capacity` grows without end.
   'overloaded',
   'not-resubscribed',
   'cannot-receive',

@@ -35,7 +35,7 @@ interface StuckRun {
   readonly simulator: Simulator;
   readonly checker: Checker;
   readonly diagnosis: Diagnosis;
-  /** The symptom attributed to an overloaded program, if there is one. */
+  /** A backlog that has grown during the wait. The stall is then an overload, whatever has noticed it. */
   readonly overload?: StuckSymptom | undefined;
   /** A livelock that was detected during the wait. It counts as the cause, unless the diagnosis finds another. */
   readonly loop?: StuckSymptom | undefined;
@@ -45,7 +45,7 @@ export function explainStuck(
   { simulator, checker, diagnosis, loop, overload }: StuckRun,
   observed: StuckSymptom,
 ): StuckReason {
-  const symptom = overload ?? observed;
+  const symptom = overload === undefined || observed.cause === 'overloaded' ? observed : causedBy(overload, observed);
   const { root = loop, output } = diagnosis.explain(symptom);
   const { cause, nodes } = root ?? symptom;
   const isCrashLoop = root?.cause === 'crash-loop' && !checker.isBystander(itemAt(nodes, 0));
@@ -56,6 +56,15 @@ export function explainStuck(
     rule: { property: observed.cause === 'read-back-short' ? 'persisted' : 'liveness', check: cause, ...identity },
     details: { cause, nodes: nodes.map((id) => simulator.node(id).name), output: printableOutput(output) },
     noticed: { event: simulator.events, atUs: simulator.nowUs },
+  };
+}
+
+function causedBy(overload: StuckSymptom, { nodes, reason, notes = [] }: StuckSymptom): StuckSymptom {
+  return {
+    ...overload,
+    nodes: [...new Set([...overload.nodes, ...nodes])],
+    reason,
+    notes: [overload.reason, ...notes],
   };
 }
 

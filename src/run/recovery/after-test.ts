@@ -55,7 +55,7 @@ function* recover(options: AfterTestOptions, createProbes: () => Probes): Corout
   return true;
 }
 
-/** Returns false if a program is in a crash loop, or a protocol is overloaded. */
+/** Returns false if a program is in a crash loop, or a backlog grows without end. */
 function* awaitEndOfFaults(options: RecoveryOptions): Coroutine<boolean> {
   const { outcome } = yield* awaitUnlessDown(options.wait, () => !hasFaults(options));
   return outcome !== 'down';

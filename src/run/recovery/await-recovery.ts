@@ -35,7 +35,7 @@ export type Recovery =
   /** The system works, but a delivery or an answer has not come. */
   | { readonly outcome: 'timed-out' }
   | { readonly outcome: 'probes-failed'; readonly probes: Probes }
-  /** A program does not become ready or keeps crashing, or the nodes of a protocol are overloaded. */
+  /** A program does not become ready or keeps crashing, or a backlog grows without end. */
   | { readonly outcome: 'down'; readonly symptom: StuckSymptom };
 
 /** The caller must call `endProbes` afterwards, even if it abandons this generator. */
@@ -60,7 +60,7 @@ export function endProbes({ wait, loads }: RecoveryOptions): void {
   wait.probes = undefined;
 }
 
-/** Waits until `isDone`, or until a program is in a crash loop. A timeout during an overload counts as `down` too. */
+/** Waits until `isDone`, or until a program is in a crash loop. A timeout with a growing backlog counts as `down` too. */
 export function* awaitUnlessDown(wait: RecoveryWait, isDone: () => boolean): Coroutine<Recovery> {
   let symptom: StuckSymptom | undefined;
   const hasEnded = yield* wait.until(() => {

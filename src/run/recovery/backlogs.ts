@@ -1,16 +1,20 @@
 /**
- * Watches the nodes that have a `capacity`. It samples their backlogs for the report, and distinguishes a system
- * that is draining a backlog from one that stays overloaded (a metastable failure: Bronson et al., HotOS 2021):
+ * Defines overload. The backlog of a node with a `capacity` is empty, draining or growing, unless it keeps its length,
+ * as in a ring. A draining backlog is progress. One that grows without end is `stuck`, as in a retry storm (a metastable
+ * failure: Bronson et al., HotOS 2021). But a finite burst can grow for longer than `heal.within` too:
  *
- * 1. A directory service handles 20 events per second, and 200 users reconnect at once.
- * 2. Most of them time out and retry, while their first requests are still queued.
- * 3. The service now answers only users who have given up. Its backlog grows, although no fault is active.
+ * 1. Five peers send 100 messages at once, and each handles 20 packets a second.
+ * 2. Each peer relays each message to all others. Those packets queue behind the remaining messages.
+ * 3. A message needs the relays of a majority, so none is delivered until the backlogs have turned over once.
+ *
+ * So the backlogs get a few turnovers before a wait ends. In one turnover, each node handles all that was waiting.
  */
-import { groupBy, itemAt } from '../../base/lists.ts';
+import { groupBy, itemAt, lastOf } from '../../base/lists.ts';
 import { groupOf } from '../../contract/groups.ts';
 import type { NodeId } from '../../contract/index.ts';
 import { formatDuration } from '../../scenario/index.ts';
 import type { SimNode } from '../../simulator/index.ts';
+import type { Coroutine } from '../coroutine.ts';
 import type { Backlog, BacklogSample } from '../result.ts';
 import type { StuckSymptom } from '../stuck.ts';
 import type { RecoveryContext } from './context.ts';
@@ -18,48 +22,18 @@ import { isUnsubscribed } from './probes.ts';
 
 const sampleIntervalUs = 1_000_000;
 const maxReportedSamples = 5;
+const never = Number.POSITIVE_INFINITY;
 
-/** A node that has not been idle for this long is overloaded. */
-const minOverloadUs = 10_000_000;
-
-/** Even a growing backlog has small dips, so only a drop by more than this fraction counts as progress. */
-const minBacklogFall = 0.1;
-
-export interface BacklogHooks {
-  /** Whether the run has given up, or has begun its final reads. */
-  isOver(): boolean;
-  /** Called when a backlog has shrunk, or more clients are subscribed again. */
-  onProgress(): void;
-}
+/** Even a growing backlog has small dips, so only a new low under this share of the last one is draining. */
+const drainedShare = 0.9;
 
 /**
- * Detects that a count, such as a queue length, is falling: it reaches a new minimum since its peak. A count that only
- * oscillates soon stops reaching new minimums, and so is not mistaken for progress.
+ * A message needs one turnover for each hop through a busy node. Each turnover of a growing backlog takes longer than
+ * the last, so it also ends when timers keep feeding it, or when its packets multiply.
  */
-class Decline {
-  readonly #minFall: number;
-  #peak = 0;
-  #low = 0;
+const limits = { turnovers: 5, timers: 10_000, growth: 20 };
 
-  constructor(minFall: number) {
-    this.#minFall = minFall;
-  }
-
-  reset(): void {
-    this.#peak = 0;
-    this.#low = 0;
-  }
-
-  /** Returns whether the count is a new low since its peak. */
-  add(count: number): boolean {
-    const isLow = count < this.#low * (1 - this.#minFall);
-    if (isLow || count > this.#peak) this.#low = count;
-    this.#peak = Math.max(this.#peak, count);
-    return isLow;
-  }
-}
-
-/** A time in which a node was never idle. */
+/** A time in which the backlog of a node was never empty. */
 interface BusyPeriod {
   readonly startUs: number;
   readonly samples: BacklogSample[];
@@ -68,29 +42,28 @@ interface BusyPeriod {
 interface Watched {
   readonly node: SimNode;
   readonly capacity: number;
-  readonly decline: Decline;
+  /** The highest backlog since the last fault, and the lowest since that peak. An oscillation soon sets no new low. */
+  peak: number;
+  low: number;
   latest: BusyPeriod;
   longest: BusyPeriod;
 }
 
 export class BacklogWatch {
-  readonly #context: Pick<RecoveryContext, 'simulator' | 'checker'>;
-  readonly #hooks: BacklogHooks;
+  readonly #context: RecoveryContext;
   readonly #watched: readonly Watched[];
-  readonly #absences = new Decline(0);
 
-  constructor(context: Pick<RecoveryContext, 'simulator' | 'checker'>, hooks: BacklogHooks) {
-    this.#context = context;
-    this.#hooks = hooks;
+  constructor(context: RecoveryContext) {
     const none: BusyPeriod = { startUs: -1, samples: [] };
+    this.#context = context;
     this.#watched = context.simulator.participants.flatMap((node) => {
       const { capacity } = node.spec;
-      if (capacity === undefined) return [];
-      return { node, capacity, decline: new Decline(minBacklogFall), latest: none, longest: none };
+      return capacity === undefined ? [] : { node, capacity, peak: 0, low: 0, latest: none, longest: none };
     });
   }
 
-  get backlogs(): readonly Backlog[] {
+  /** The longest busy period in each tier or role. */
+  get longest(): readonly Backlog[] {
     const longestFirst = this.#watched.toSorted((one, other) => lengthUsOf(other.longest) - lengthUsOf(one.longest));
     return groupBy(longestFirst, ({ node }) => groupOf(node.spec)).map(([{ node, capacity, longest }]) => ({
       node: node.name,
@@ -100,63 +73,82 @@ export class BacklogWatch {
     }));
   }
 
-  onWorkloadStart(): void {
-    if (this.#watched.length > 0) this.#scheduleSample();
+  /** Samples the backlogs until the run ends. */
+  *watch(onDraining: () => void, isReported: () => boolean): Coroutine {
+    while (this.#watched.length > 0) {
+      yield sampleIntervalUs;
+      if (this.#sample(isReported())) onDraining();
+    }
   }
 
-  /**
-   * Attributes the symptom to the node that has been overloaded longest. Returns undefined if no node is
-   * overloaded now.
-   */
-  explain(symptom: StuckSymptom): StuckSymptom | undefined {
+  /** The nodes whose backlog has not been empty since `fromUs`. */
+  busySince(fromUs = this.#context.simulator.nowUs): readonly SimNode[] {
     const { nowUs } = this.#context.simulator;
-    const busyUsOf = ({ node }: Watched) => nowUs - (node.capacity?.busySinceUs(nowUs) ?? nowUs);
-    const [worst] = this.#watched.toSorted((one, other) => busyUsOf(other) - busyUsOf(one));
-    if (worst === undefined || busyUsOf(worst) < minOverloadUs) return undefined;
-    const { node, capacity } = worst;
-    const busy = formatDuration(busyUsOf(worst) - (busyUsOf(worst) % sampleIntervalUs));
-    const overload = `${node.name} has been at its capacity of ${capacity} events per second for ${busy}`;
-    const others = symptom.nodes.filter((id) => id !== node.id);
-    const { reason, notes = [] } = symptom;
-    return { cause: 'overloaded', nodes: [node.id, ...others], reason, notes: [overload, ...notes] };
+    return this.#watched
+      .map(({ node }) => node)
+      .filter((node) => (node.capacity?.busySinceUs(nowUs) ?? never) <= fromUs);
   }
 
-  #scheduleSample(): void {
+  /** Yields for as long as the backlogs may hold what a wait is for, which has had no progress since `fromUs`. */
+  *turnOver(fromUs: number): Generator<void> {
     const { simulator } = this.#context;
-    simulator.schedule(simulator.nowUs + sampleIntervalUs, () => {
-      if (this.#hooks.isOver()) return;
-      this.#sample();
-      this.#scheduleSample();
-    });
+    const total = () => this.#watched.reduce((sum, { node }) => sum + node.backlog, 0);
+    const maxTotal = limits.growth * Math.max(1, total());
+    const maxTimerCount = simulator.firedTimerCount + limits.timers;
+    for (let turnover = 0; turnover < limits.turnovers; turnover++) {
+      let targets = this.busySince().map((node) => ({ node, count: node.handledCount + node.backlog }));
+      while (targets.length > 0) {
+        const isEndless = total() > maxTotal || simulator.firedTimerCount > maxTimerCount;
+        if (isEndless && this.findGrowing(fromUs) !== undefined) return;
+        const polledUs = simulator.nowUs;
+        yield;
+        const busy = new Set(this.busySince(polledUs));
+        targets = targets.filter(({ node, count }) => busy.has(node) && node.handledCount < count);
+      }
+    }
   }
 
-  #sample(): void {
+  /** A backlog varies from moment to moment, so each sample in the last third of the time must exceed each in the first. */
+  findGrowing(fromUs: number): StuckSymptom | undefined {
+    const { nowUs } = this.#context.simulator;
+    const thirdUs = (nowUs - fromUs) / 3;
+    const busy = new Set(this.busySince(nowUs - thirdUs));
+    for (const { node, latest } of this.#watched.filter((each) => busy.has(each.node))) {
+      const samples = latest.samples.filter(({ atUs }) => atUs >= fromUs);
+      const early = samples.filter(({ atUs }) => atUs <= fromUs + thirdUs).map(({ waiting }) => waiting);
+      const late = samples.filter(({ atUs }) => atUs >= nowUs - thirdUs).map(({ waiting }) => waiting);
+      if (late.length === 0 || Math.min(...late) <= Math.max(0, ...early)) continue;
+      const duration = formatDuration(lastOf(samples).atUs - itemAt(samples, 0).atUs);
+      const growth = `from ${itemAt(samples, 0).waiting} to ${lastOf(late)} events in ${duration}`;
+      return { cause: 'overloaded', nodes: [node.id], reason: `the backlog of ${node.name} grew ${growth}` };
+    }
+    return undefined;
+  }
+
+  /** Returns whether a backlog is draining. */
+  #sample(isReported: boolean): boolean {
     const { simulator, checker } = this.#context;
     const atUs = simulator.nowUs;
-    // A fault restarts the recovery, so forget the earlier peaks.
-    if (checker.messages.faults.faultFreeSinceUs > atUs - sampleIntervalUs) {
-      this.#absences.reset();
-      for (const { decline } of this.#watched) decline.reset();
-    }
-    const { subscribed, unsubscribed } = this.#countClients();
-    let hasImproved = this.#absences.add(unsubscribed);
+    const hadFault = checker.messages.faults.faultFreeSinceUs > atUs - sampleIntervalUs;
+    const clients = this.#countClients();
+    let isAnyDraining = false;
     for (const watched of this.#watched) {
-      const { capacity } = watched.node;
-      const waiting = backlogOf(watched.node);
-      if (watched.decline.add(waiting)) hasImproved = true;
+      const { backlog: waiting, capacity } = watched.node;
+      const isDraining = !hadFault && waiting < watched.low * drainedShare;
+      const isPeak = hadFault || waiting > watched.peak;
+      if (isPeak) watched.peak = waiting;
+      if (isPeak || isDraining) watched.low = waiting;
+      isAnyDraining ||= isDraining;
       const startUs = capacity?.busySinceUs(atUs);
       if (startUs === undefined) continue;
       if (startUs !== watched.latest.startUs) watched.latest = { startUs, samples: [] };
-      watched.latest.samples.push({ atUs, waiting, subscribed, unsubscribed });
-      if (lengthUsOf(watched.latest) > lengthUsOf(watched.longest)) watched.longest = watched.latest;
+      watched.latest.samples.push({ atUs, waiting, ...clients });
+      if (isReported && lengthUsOf(watched.latest) > lengthUsOf(watched.longest)) watched.longest = watched.latest;
     }
-    if (hasImproved) this.#hooks.onProgress();
+    return isAnyDraining;
   }
 
-  /**
-   * Counts only members that have ever reported a subscription. A client is unsubscribed if it has lost the
-   * subscription of any room.
-   */
+  /** Counts only members that have ever reported a subscription. One lost room makes a client unsubscribed. */
   #countClients(): Pick<BacklogSample, 'subscribed' | 'unsubscribed'> {
     const all = new Set<NodeId>();
     const away = new Set<NodeId>();
@@ -169,11 +161,6 @@ export class BacklogWatch {
     }
     return { subscribed: all.size - away.size, unsubscribed: away.size };
   }
-}
-
-function backlogOf({ pacer, machine }: SimNode): number {
-  if (machine === undefined) return pacer?.backlog ?? 0;
-  return machine.runQueue.readCount + (machine.kernel.unacceptedCount ?? 0);
 }
 
 function lengthUsOf({ startUs, samples }: BusyPeriod): number {

@@ -3,17 +3,16 @@
  * without a fault. `README.md` has the rule and its shortcuts.
  */
 import type { MessageId } from '../../contract/index.ts';
-import { formatDuration } from '../../scenario/index.ts';
-import type { Diagnosis, SimNode, Symptom } from '../../simulator/index.ts';
+import type { Diagnosis, Symptom } from '../../simulator/index.ts';
 import type { Coroutine } from '../coroutine.ts';
 import type { Nemesis } from '../nemesis/nemesis.ts';
 import type { StuckCause } from '../result.ts';
+import { BacklogWatch } from './backlogs.ts';
 import type { RecoveryContext } from './context.ts';
 import { crashPartlyCutOff } from './heal-quorum.ts';
 import type { LoopWatch } from './loops.ts';
 import type { Probes } from './probes.ts';
 import { ProgressWatch } from './progress.ts';
-import { QueueTurnovers } from './queue-turnovers.ts';
 
 export interface WaitContext extends RecoveryContext {
   readonly diagnosis: Diagnosis;
@@ -37,15 +36,14 @@ const releaseUs = 10_000_000;
 export class RecoveryWait {
   /** The probe messages of the current recovery. */
   probes: Probes | undefined;
+  readonly backlogs: BacklogWatch;
   readonly #context: WaitContext;
   readonly #loops: LoopWatch;
   readonly #progress: ProgressWatch;
   #isObserving = false;
   #progressUs = 0;
-  /** The time of the last poll at which no node of a protocol had work in its queue. */
-  #idleUs = 0;
-  /** Defined once busy nodes have shown no progress for `heal.within`. */
-  #turnovers: QueueTurnovers | undefined;
+  /** Defined once `heal.within` has passed without progress. */
+  #turnovers: Iterator<void> | undefined;
   /** The time of the last poll that saw a fault, and the total number of faults at that time. */
   #lastFault = { atUs: 0, count: 0 };
   /** The messages that have been pending throughout a wait that timed out, and still were when this recovery began. */
@@ -56,6 +54,7 @@ export class RecoveryWait {
   constructor(context: WaitContext, loops: LoopWatch) {
     this.#context = context;
     this.#loops = loops;
+    this.backlogs = new BacklogWatch(context);
     this.#progress = new ProgressWatch(context);
   }
 
@@ -100,23 +99,9 @@ export class RecoveryWait {
     return isDue ? diagnosis.findCrashLoop(this.stalledUs) : undefined;
   }
 
-  /**
-   * Call it after a timeout. If nodes had work all the time, a pending message may still be in a queue, so the run
-   * cannot call it lost or stalled.
-   */
+  /** Finds a backlog that has grown since the last progress. After a timeout, it has grown without end. */
   findOverload(): Symptom<StuckCause> | undefined {
-    const { simulator, damage, heal } = this.#context;
-    if (!simulator.isAnyNodeBusy || damage?.isExceeded) return undefined;
-    const backlogOf = ({ pacer }: SimNode) => pacer?.backlog ?? -1;
-    const { id, name } = simulator.participants.reduce((most, node) =>
-      backlogOf(node) > backlogOf(most) ? node : most,
-    );
-    const silence = `no pending message or answer arrived within ${formatDuration(heal.withinUs)} (heal.within)`;
-    return {
-      cause: 'overloaded',
-      nodes: [id],
-      reason: `${silence}, while packets still waited in the queue of ${name}`,
-    };
+    return this.#context.damage?.isExceeded ? undefined : this.backlogs.findGrowing(this.#progressUs);
   }
 
   isOverdue(messageId: MessageId): boolean {
@@ -169,26 +154,17 @@ export class RecoveryWait {
   }
 
   poll(): void {
-    const { simulator, nemesis } = this.#context;
+    const { nemesis } = this.#context;
     this.#progress.probes = this.awaitsProbes ? this.probes : undefined;
     this.onProgress(this.#progress.poll());
-    if (!simulator.isAnyNodeBusy) this.#idleUs = simulator.nowUs;
     if (!nemesis.isFrozen) this.#pollFaults();
   }
 
   #hasTimedOut(): boolean {
-    const { simulator, heal } = this.#context;
+    const { heal } = this.#context;
     const excessUs = this.faultFreeUs - heal.withinUs;
-    // A short queue may hold the message, or only a heartbeat. Its end will show which.
-    const hasShortQueue = simulator.isAnyNodeBusy && simulator.nowUs - this.#idleUs < heal.withinUs;
-    if (excessUs < 0 || hasShortQueue) {
-      this.#turnovers = undefined;
-      return false;
-    }
-    if (simulator.isAnyNodeBusy) {
-      this.#turnovers ??= new QueueTurnovers(simulator);
-      if (this.#turnovers.mayStillDrain()) return false;
-    }
+    this.#turnovers = excessUs < 0 ? undefined : (this.#turnovers ?? this.backlogs.turnOver(this.#progressUs));
+    if (!this.#turnovers?.next().done) return false;
     return !this.awaitsProbes || excessUs >= heal.withinUs * lastRoundShare;
   }
 

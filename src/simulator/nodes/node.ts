@@ -87,6 +87,17 @@ export class SimNode {
     return this.incarnation > 1 && isBack === false;
   }
 
+  /** How many events, packets or connections wait for its capacity. */
+  get backlog(): number {
+    if (this.machine === undefined) return this.pacer?.backlog ?? 0;
+    return this.machine.runQueue.readCount + (this.machine.kernel.unacceptedCount ?? 0);
+  }
+
+  /** How many of those it has taken from its backlog. */
+  get handledCount(): number {
+    return (this.machine?.runQueue ?? this.pacer)?.handledCount ?? 0;
+  }
+
   /** Whether the issuer of a disk operation still runs. A kernel's operations end only with the power. */
   awaitsDisk(incarnation: number): boolean {
     return this.machine !== undefined || (this.state !== 'down' && this.incarnation === incarnation);

@@ -26,6 +26,8 @@ interface WaitingTask {
 }
 
 export class RunQueue {
+  /** The number of network reads that have run. */
+  handledCount = 0;
   readonly #node: NodeQueues;
   readonly #queue: EventQueue;
   readonly #log: EventLog;
@@ -66,7 +68,10 @@ export class RunQueue {
       this.#queueOf(task).shift();
       // On a slow node each task costs time, which delays the next one.
       this.#node.work?.charge(this.#queue.nowUs);
-      if (task.readsNetwork) this.#node.capacity?.charge(this.#queue.nowUs);
+      if (task.readsNetwork) {
+        this.#node.capacity?.charge(this.#queue.nowUs);
+        this.handledCount++;
+      }
       task.run();
     }
   }

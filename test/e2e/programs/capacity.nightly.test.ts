@@ -61,6 +61,19 @@ describe('a small capacity', () => {
     expect(outcomeOf(run), reportText(run)).toBe('passed');
     expect(run.backlogs[0]!.busyUs).toBeGreaterThan(45_000_000);
   });
+
+  it('is `stuck` if the backlog of a program grows without end, although all messages arrive', () => {
+    const folder = temporaryFolder({
+      'sink.mjs': `import { createServer } from 'node:net';
+        createServer((socket) => socket.resume()).listen(4000);`,
+      'job.mjs': `import { connect } from 'node:net';
+        setInterval(() => connect(4000, 'sink').on('error', () => {}), 500);`,
+    });
+    const sink = { run: resolve(folder, 'sink.mjs'), capacity: 1 };
+    const programs = { server, sink, job: { run: resolve(folder, 'job.mjs'), after: ['sink'] } };
+    const run = burst({ heal: { within: '10s' } }, programs);
+    expect(run.findings, reportText(run)).toMatchObject([{ kind: 'stuck', check: 'overloaded' }]);
+  });
 });
 
 describe('after the crash of a server', () => {

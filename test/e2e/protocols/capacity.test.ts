@@ -174,9 +174,9 @@ describe('overload', () => {
     expect(runNoisy('open', 130).verdict).toBe('passed');
   });
 
-  it('does not hide a loss if the queues have only heartbeats', () => {
+  it.each(['open', 'closed'] as const)('does not hide a loss if the queues have only heartbeats: %s loop', (loop) => {
     const topology = { ...small.topology, capacity: { sink: 130 } };
-    const { findings, stuck } = simulate({ ...small, protocol: noisy('open', 1), topology });
+    const { findings, stuck } = simulate({ ...small, protocol: noisy(loop, 1), topology });
     expect(findings.map(({ property }) => property)).toContain('all-or-nothing');
     expect(stuck?.cause).not.toBe('overloaded');
   });
