@@ -5,8 +5,8 @@
  * 1. Programs start and become ready.
  * 2. Each pending message arrives, or is skipped by its receiver. No new message is sent meanwhile, because new traffic
  *    could release a stalled message.
- * 3. Probe messages get through, and nothing is pending. Each further round of probes first waits for the earlier
- *    ones, as in step 2.
+ * 3. Probe messages get through, and nothing is pending or under way. Each further round of probes first waits for the
+ *    earlier ones, as in step 2.
  */
 import { assert } from '../../base/assert.ts';
 import type { Coroutine } from '../coroutine.ts';
@@ -35,7 +35,7 @@ export type Recovery =
   /** The system works, but a delivery or an answer has not come. */
   | { readonly outcome: 'timed-out' }
   | { readonly outcome: 'probes-failed'; readonly probes: Probes }
-  /** A program does not become ready or keeps crashing, or the nodes of a protocol are overloaded. */
+  /** A program does not become ready or keeps crashing, or a backlog grows without end. */
   | { readonly outcome: 'down'; readonly symptom: StuckSymptom };
 
 /** The caller must call `endProbes` afterwards, even if it abandons this generator. */
@@ -60,7 +60,7 @@ export function endProbes({ wait, loads }: RecoveryOptions): void {
   wait.probes = undefined;
 }
 
-/** Waits until `isDone`, or until a program is in a crash loop. A timeout during an overload counts as `down` too. */
+/** Waits until `isDone`, or until a program is in a crash loop. A timeout with a growing backlog counts as `down` too. */
 export function* awaitUnlessDown(wait: RecoveryWait, isDone: () => boolean): Coroutine<Recovery> {
   let symptom: StuckSymptom | undefined;
   const hasEnded = yield* wait.until(() => {
@@ -81,7 +81,10 @@ function* probe(options: RecoveryOptions, rules: RecoveryRules): Coroutine<Recov
   yield probeGapUs;
   const isDone = () => {
     // A connection may break at any time, so check on each poll whether more probe messages are needed.
-    if (!wait.awaitsProbes) return !rules.isPending() || wait.awaitsOnlyOverdue;
+    if (!wait.awaitsProbes) {
+      if (probes.isUnderWay && hasDrained(options)) probes.repeatOverdue(wait.stalledUs, heal.withinUs);
+      return !(probes.isUnderWay || rules.isPending()) || wait.awaitsOnlyOverdue;
+    }
     if (probes.isDue(wait.faultFreeUs, heal.withinUs) && hasDrained(options))
       probes.send(wait.faultFreeUs, heal.withinUs);
     return false;
