@@ -36,24 +36,24 @@ describe('a protocol', () => {
 describe('a deadline of channel-servers', () => {
   const checksOf = (...run: Parameters<typeof simulate>) => simulate(...run).findings.map(({ check }) => check);
   const base = { protocol: 'channel-servers', topology: { clients: 3, rooms: ['general'] } };
-  const deadlines = { delivery: '1s' };
+  const deadlines = { delivery: '1s' } as const;
 
   it('is missed by a slow commit', () => {
-    const latency = { min: '100ms', p50: '100ms', p90: '100ms', p99: '100ms', max: '100ms' };
-    const workload = { from: '5s', broadcasts: 3, every: '3s' };
+    const latency = { min: '100ms', p50: '100ms', p90: '100ms', p99: '100ms', max: '100ms' } as const;
+    const workload = { from: '5s', broadcasts: 3, every: '3s' } as const;
     expect(checksOf({ ...base, deadlines, workload, disk: { latency }, settings: { retryUs: 2e6 } })).toEqual(['late']);
   });
 
   it.each([1, 2, 3])('is met while the database is down for longer, in seed %i', (seed) => {
-    const workload = { from: '1s', broadcasts: 30, every: '200ms' };
-    const faults = [{ at: '2s', crash: 'db', restart: '3s' }];
+    const workload = { from: '1s', broadcasts: 30, every: '200ms' } as const;
+    const faults = [{ at: '2s', crash: 'db', restart: '3s' }] as const;
     expect(simulate({ ...base, deadlines, workload, faults }, { seed }).verdict).toBe('passed');
   });
 
   it.each([{}, { deadlines }])('is missed if only a message at 9 s reveals a lost publish: %j', (stated) => {
-    const operations = ['500ms', '9s'].map((at) => ({ at, client: 'c1', broadcast: 'general' }));
-    const latency = { min: '10ms', p50: '10ms', p90: '10ms', p99: '10ms', max: '10ms' };
-    const faults = [{ at: '500ms', partition: { from: ['web1', 'web2'], to: 'cs1' }, for: '100ms' }];
+    const operations = (['500ms', '9s'] as const).map((at) => ({ at, client: 'c1', broadcast: 'general' }));
+    const latency = { min: '10ms', p50: '10ms', p90: '10ms', p99: '10ms', max: '10ms' } as const;
+    const faults = [{ at: '500ms', partition: { from: ['web1', 'web2'], to: 'cs1' }, for: '100ms' }] as const;
     const scenario = { ...base, ...stated, operations, faults, network: { latency } };
     expect(checksOf(scenario)).toEqual([]);
     expect(checksOf(scenario, { mutant: 'no-polling' })).toEqual(['late']);
