@@ -117,8 +117,10 @@ export class LatencyCheck {
     const path = this.#pathOf(wait);
     const sentUs = defined(message.sentUs, 'the time of sending');
     const exemption = exemptionOfDelay({ ...path, waiting, dueUs: this.#dueUs(sentUs) }, this.#facts);
-    if (exemption !== undefined && !this.#isOverdue(wait, sentUs, atUs - this.shortestLimitUs, ['no-end']))
-      return { kind: 'exempt', reason: exemption.reason };
+    const isOverdueWith = (assumes: readonly Assumption[]) =>
+      this.#isOverdue(wait, sentUs, atUs - this.shortestLimitUs, assumes);
+    if (exemption !== undefined && !isOverdueWith([])) return { kind: 'exempt', reason: exemption.reason };
+    if (exemption !== undefined && !isOverdueWith(['no-end'])) return { kind: 'exempt', reason: 'unknown-fault' };
     const although = exemption === undefined ? ', although nothing on its path failed' : this.#afterRecovery;
     return { kind: 'late', us: atUs - sentUs, although: mayHaveUnloggedFault(path, this.#facts) ? '' : although };
   }
