@@ -82,7 +82,10 @@ const missing: readonly Row<Miss>[] = [
     cause(miss, facts) {
       const { skippedSeq: seq, message } = miss;
       const step = findEarlyExpiry(miss, { seq, atUs: seq === never ? undefined : facts.timeOf(seq) }, facts);
-      return step && !isOverdue(miss, { startUs: message.sentUs, endUs: step.startUs }, facts) && step;
+      const wait = { startUs: message.sentUs, endUs: step?.startUs };
+      if (step === undefined || isOverdue(miss, wait, facts)) return undefined;
+      if (!isOverdue(miss, { ...wait, assumes: [] }, facts)) return step;
+      return { ...step, assumption: mayHaveUnloggedFault(miss, facts) ? 'unlogged' : 'no-end' };
     },
   },
   // 1. c1 sends m1. 2. A server crashes. 3. Nobody gets m1, and c1 gets no acknowledgement.
