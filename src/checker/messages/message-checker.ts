@@ -20,7 +20,7 @@ import { Clients } from './clients.ts';
 import { DeclaredLosses } from './declared-losses.ts';
 import type { EnvironmentEvent, EventOf, HistoryEvent, HistoryPosition, MemberEvent, Receipt } from './events.ts';
 import { Disturbances } from './exempt/disturbances.ts';
-import { effectsOf } from './exempt/effects.ts';
+import { assumptionOf, effectsOf } from './exempt/effects.ts';
 import { FailedSends } from './exempt/failed-sends.ts';
 import { handlerErrorsOf } from './exempt/table.ts';
 import { changeMembership, receiverOf, restartClient } from './expected/memberships.ts';
@@ -239,7 +239,8 @@ export class MessageChecker {
   }
 
   #faultStarted(event: EventOf<'fault'>): void {
-    this.disturbances.startFault(event, effectsOf(event, this.disturbances));
+    const assumption = assumptionOf(event, this.disturbances);
+    this.disturbances.startFault({ ...event, assumption }, effectsOf(event, this.disturbances));
     const message = event.message === undefined ? undefined : this.#store.messages.get(event.message);
     if (message !== undefined) message.hasHandlerError = true;
   }

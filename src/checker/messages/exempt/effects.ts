@@ -1,6 +1,6 @@
 /** Says what each fault can do to a message. The table of exemptions asks for effects, and never for a fault's name. */
 import type { NodeId } from '../../../contract/index.ts';
-import type { EventOf } from '../events.ts';
+import type { Assumption, EventOf } from '../events.ts';
 import { type Disturbances, effects } from './disturbances.ts';
 
 const { erases, loses, delays, stalls, skews } = effects;
@@ -21,6 +21,15 @@ export function effectsOf(fault: EventOf<'fault'>, disturbances: Disturbances): 
   return loses | delays | stalls | (scope === 'crash' ? erases : 0) | (isOfClock ? skews : 0);
 }
 
+/** An exit is as doubtful as the faults that explain it. */
+export function assumptionOf(fault: EventOf<'fault'>, disturbances: Disturbances): Assumption | undefined {
+  const { name, scope, node, needs, assumption, atUs = 0 } = fault;
+  if (assumption !== undefined || name !== 'exit' || node === undefined) return assumption;
+  const program = { node, isClient: scope === 'client', needs };
+  const isGuess = explainsExit(disturbances, program, atUs) && !explainsExit(disturbances, program, atUs, false);
+  return isGuess ? 'no-end' : undefined;
+}
+
 export interface ExitingProgram {
   readonly node: NodeId;
   readonly isClient: boolean;
@@ -33,9 +42,16 @@ export interface ExitingProgram {
  * programs that depend on that program. A client depends on every server that its traffic has reached. A server never
  * depends on a client or on a client's link.
  */
-export function explainsExit(disturbances: Disturbances, program: ExitingProgram, atUs: number): boolean {
+export function explainsExit(
+  disturbances: Disturbances,
+  program: ExitingProgram,
+  atUs: number,
+  mayAssume = true,
+): boolean {
   const { node, isClient, needs } = program;
-  const faults = disturbances.near(node, atUs).filter((fault) => fault.effects & delays);
+  const faults = disturbances
+    .near(node, atUs)
+    .filter((fault) => fault.effects & delays && (mayAssume || fault.assumption === undefined));
   if (isClient) return faults.length > 0 || disturbances.hadHandlerError(node, atUs - handlerReactionUs, atUs);
   const isNeeded = (server: NodeId | undefined) => server === undefined || (needs?.includes(server) ?? true);
   return faults.some((fault) => fault.scope !== 'client' && (isNeeded(fault.node) || fault.peers?.some(isNeeded)));
