@@ -214,7 +214,7 @@ const repeated: readonly Row<Repeat>[] = [
       const path = { message, receivers: message.room.receivers.filter((each) => !message.room.isProducer(each)) };
       const where = (fault: Disturbance) => fault.message === undefined;
       return (
-        disturbances.find(path, { effects: skews, age: 'ever' }) ??
+        disturbances.find(path, { effects: skews, age: 'ever' }) !== undefined ||
         disturbances.find(path, { effects: loses | delays, age: 'unrecovered', where })
       );
     },
