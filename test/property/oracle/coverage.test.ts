@@ -1,7 +1,7 @@
 /** A rule of the message checker is compared with a reference only if one of the references' histories reaches it. */
 import { expect, it } from 'vitest';
 import { messageChecks } from '../../../src/checker/messages/checks.ts';
-import { exemptionReasons } from '../../../src/checker/messages/exemptions.ts';
+import { exemptionReasons } from '../../../src/checker/messages/reasons.ts';
 import * as peers from './claims/histories.ts';
 import type { Verdict } from './expected.ts';
 import { combinations, damagedHistories, verdictOf } from './messages/histories.ts';

@@ -4,7 +4,7 @@
  */
 
 import type { MessageCounts } from '../../../src/checker/index.ts';
-import type { ExemptionReason } from '../../../src/checker/messages/exemptions.ts';
+import type { ExemptionReason } from '../../../src/checker/messages/reasons.ts';
 import type { FindingKind, Violation } from '../../../src/contract/index.ts';
 
 export interface Verdict {

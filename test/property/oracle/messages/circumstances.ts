@@ -2,11 +2,11 @@
  * Events to plant near an anomaly. Each may exempt the anomaly, or come just too early, too late or at the wrong place.
  * The reference decides which.
  */
-import type { FaultPlace, HistoryFact } from '../../../../src/checker/index.ts';
+import type { HistoryFact } from '../../../../src/checker/index.ts';
 import type { Choices } from '../choices.ts';
 import type { Delivery, Events } from './anomalies.ts';
 import { awaitedMisses } from './oracle.ts';
-import { calmMessages, recoveryLimitUs, room } from './system.ts';
+import { recoveryLimitUs, room } from './system.ts';
 import { type Setting, viewOf } from './view.ts';
 
 interface Scene {
@@ -44,10 +44,12 @@ function near(scene: Scene): number {
   return Math.max(events.findLastIndex(({ type }) => type === 'contact') + 1, 1, Math.min(index, endOf(events)));
 }
 
-function faultAt(place: FaultPlace & { name: string; stepUs?: number; message?: string }): readonly HistoryFact[] {
+type Fault = Omit<HistoryFact & { readonly type: 'fault' }, 'type'>;
+
+function faultAt(fault: Fault): readonly HistoryFact[] {
   return [
-    { type: 'fault', ...place },
-    { type: 'recovered', ...place },
+    { type: 'fault', ...fault },
+    { type: 'recovered', ...fault },
   ];
 }
 
@@ -55,15 +57,16 @@ function withFault(scene: Scene): Events {
   const { events, target, choices } = scene;
   const [server, peer] = [choices.pick(servers)!, choices.pick(servers)!];
   const client = choices.once(2) ? target.node : 1 + choices.below(5);
-  const place = choices.pick<FaultPlace>([
+  const place = choices.pick<Fault>([
     { scope: 'crash', node: server },
     { scope: 'server', node: server },
     { scope: 'server', node: server, peers: [peer === server ? 13 : peer] },
     { scope: 'client', node: client, peers: [server] },
     { scope: 'client', node: 5 },
     { scope: 'network', node: server, onlyDelays: true },
+    { scope: 'server', node: server, name: 'command' },
   ])!;
-  return insert(events, near(scene), faultAt({ ...place, name: 'planted' }));
+  return insert(events, near(scene), faultAt({ name: 'planted', ...place }));
 }
 
 function withHold(scene: Scene): Events {
@@ -83,6 +86,32 @@ export const circumstances: Readonly<Record<string, (scene: Scene) => Events>> =
   'other fault': withFault,
   exit: (scene) =>
     insert(scene.events, near(scene), faultAt({ scope: 'crash', node: scene.choices.pick(servers), name: 'exit' })),
+  /** A log has the start of the fault, so it has happened. It may or may not go on. */
+  'fault without an end'(scene) {
+    const { events, choices } = scene;
+    const fault = choices.pick<Fault>([
+      { scope: 'crash', node: 10 + choices.below(3), name: 'endless' },
+      { scope: 'server', node: choices.pick(servers), name: 'endless' },
+      { scope: 'network', node: choices.pick(servers), name: 'endless', onlyDelays: true },
+    ])!;
+    return insert(events, near(scene), [...faultAt(fault), { type: 'fault', ...fault, assumption: 'no-end' }]);
+  },
+  /** Only a run reports overloads, and it has times. */
+  overloads(scene) {
+    let { events } = scene;
+    for (let count = scene.setting.hasTimes ? 3 : 0; count > 0; count--)
+      events = insert(events, near({ ...scene, events }), [{ type: 'node-overloaded' }]);
+    return events;
+  },
+  'damage beyond the model'(scene) {
+    const { target, choices } = scene;
+    const node = choices.once(2) ? target.node : 1 + choices.below(4);
+    const index = near(scene);
+    const repairs = choices.once(3) ? [{ type: 'inside-model', node, room } as const] : [];
+    return insert(insert(scene.events, Math.max(index, near(scene)), repairs), index, [
+      { type: 'outside-model', node, room },
+    ]);
+  },
   'clock step'(scene) {
     const { events, choices } = scene;
     const stepUs = choices.pick([retentionUs / 2, 2 * retentionUs])!;
@@ -151,7 +180,7 @@ export function withDeclaredLoss(scene: Scene): Events {
   const { events, target, setting, choices } = scene;
   const { message, node } = target;
   const index = endOf(events) - choices.below(12);
-  const earlier = viewOf(events.slice(0, index), { ...setting, isFinished: true, outsideModel: [] });
+  const earlier = viewOf(events.slice(0, index), { ...setting, isFinished: true });
   const hasOutcome = earlier.messages.some(({ id, outcomes }) => id === message && outcomes.length > 0);
   if (index < 1 || !hasOutcome || awaitedMisses(earlier, message).length === 0) return events;
   const fault = choices.once(2) ? faultAt({ scope: 'crash', node: 9, name: 'later' }) : [];
@@ -159,11 +188,22 @@ export function withDeclaredLoss(scene: Scene): Events {
   return insert(events, index, [{ type: 'declared-lost', messages: [message] }, ...fault, ...repair]);
 }
 
-/** The handler fails for the message of the anomaly at its client, or for another message, or at another client. */
-export function withHandlerError(scene: Scene): Events {
-  const { target, choices } = scene;
+/**
+ * The handler fails for the message of the anomaly at its client, or for another message, or at another client. The
+ * library may then call the handler again: as often as it has failed, or more often.
+ */
+export function withHandlerErrors(scene: Scene): Events {
+  const { events, target, choices } = scene;
   const node = choices.once(3) ? 1 + choices.below(4) : target.node;
-  const message = choices.once(3) ? choices.pick(calmMessages)! : target.message;
+  const sent = events.slice(0, sendIndexOf(scene)).filter((event) => event.type === 'sent');
+  const { message } = (choices.once(3) && choices.pick(sent)) || target;
   const error = faultAt({ scope: 'client', node, name: 'handler-error', onlyDelays: true, message });
-  return insert(scene.events, Math.max(near(scene), sendIndexOf(scene) + 1), error);
+  const index = events.findIndex(
+    (each) => each.type === 'delivered' && each.node === target.node && each.message === target.message,
+  );
+  if (index < 0 || choices.once(2)) return insert(events, Math.max(near(scene), sendIndexOf(scene) + 1), error);
+  const steps = Array.from({ length: 2 + choices.below(4) }, (_, nth) =>
+    nth === 0 || choices.once(3) ? error : [events[index]!],
+  );
+  return insert(events, index + 1, steps.flat());
 }

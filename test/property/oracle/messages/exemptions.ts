@@ -1,5 +1,8 @@
-/** All reasons that excuse a missing, unread or repeated message. The checker may give any one of them. */
-import type { ExemptionReason } from '../../../../src/checker/messages/exemptions.ts';
+/**
+ * The three questions of scenarios/manual/guarantees.md, for a missing, unread or repeated message. The first question
+ * with an answer decides. If it has several answers, the checker may give any one of them.
+ */
+import type { ExemptionReason } from '../../../../src/checker/messages/reasons.ts';
 import {
   afterHolds,
   clientsOn,
@@ -8,7 +11,6 @@ import {
   faultsOn,
   handlerErrors,
   isOverdue,
-  isOwnExit,
   lossyFaults,
   mayLast,
   passedBefore,
@@ -17,7 +19,15 @@ import {
   serversOf,
 } from './faults.ts';
 import { latencyLimitUs } from './system.ts';
-import { end, type Fault, type Message, type Position, type Session, type View } from './view.ts';
+import {
+  type Disturbance,
+  end,
+  type Message,
+  type Position,
+  type Session,
+  type View,
+  withoutAssumptions,
+} from './view.ts';
 
 /** `skip`: from this event on, the message can no longer come in order. Later faults explain nothing. */
 export type Miss = Route & { readonly skip: Position };
@@ -29,74 +39,97 @@ export interface Exemption {
 }
 
 export function exemptionsOfMiss(view: View, miss: Miss): readonly Exemption[] {
-  return [ofMembership, ofGuarantees, ofSubscription, ofFailedSend, ofExcusedFailure, ofUnknowns].flatMap((rules) =>
-    rules(view, miss),
+  const absences = absencesOf(view, miss);
+  if (absences.length > 0) return absences;
+  const { isEchoed, isAccepted, sender } = miss.message;
+  const reportsAcknowledgements = view.messages.some((each) => each.sender === sender && each.isAcknowledged);
+  const mayBeAccepted = isEchoed && !isAccepted && !reportsAcknowledgements;
+  const rows = inAnyFilling(view, (filled) =>
+    [ofGuarantees, ofBrokenSubscription, ofFailedSend].flatMap((rule) => rule(filled, miss)),
   );
+  const needsNoAcceptance = ({ reason }: Exemption) => reason === 'unacknowledged' || reason === 'unknown-fault';
+  if (rows.length === 0) return doubtsOf(view, miss);
+  return rows.map((row) => (mayBeAccepted && needsNoAcceptance(row) ? { reason: 'echo' } : row));
+}
+
+/** An excuse that needs an assumed fault, or an order of times that the history lacks, is a doubt. */
+export function inAnyFilling(view: View, rowsOf: (filled: View) => readonly Exemption[]): readonly Exemption[] {
+  const certain = rowsOf(withoutAssumptions(view)).filter(({ reason }) => reason !== 'unknown-fault');
+  return certain.length > 0 ? certain : when(rowsOf(view).length > 0, 'unknown-fault');
 }
 
 function when(applies: boolean, reason: ExemptionReason): readonly Exemption[] {
   return applies ? [{ reason }] : [];
 }
 
-export function byFaults(view: View, message: Message, reason: ExemptionReason, faults: readonly Fault[]) {
-  return faults.map((fault): Exemption => {
-    if (isOwnExit(view, fault) && message.isAccepted) return { reason: 'own-exit' };
-    if (!view.setting.hasTimes && fault.until.seq < message.seq) return { reason: 'no-times' };
-    return { reason, from: fault.from };
-  });
+export function byFaults(view: View, message: Message, reason: ExemptionReason, faults: readonly Disturbance[]) {
+  const mayBeOld = ({ until }: Disturbance) => !view.setting.hasTimes && until.seq < message.seq;
+  return faults.map(
+    (fault): Exemption => (mayBeOld(fault) ? { reason: 'unknown-fault' } : { reason, from: fault.from }),
+  );
 }
 
-function ofMembership({ guarantees, setting }: View, { message, receivers, skip }: Miss): readonly Exemption[] {
-  const isAwaited = skip === end;
+/** Question 1. A durable subscription may end at any time, and another only while the message is in flight. */
+function absencesOf(view: View, miss: Miss): readonly Exemption[] {
+  const { to } = view.guarantees;
+  const { message, receivers, skip } = miss;
+  if (message.exemptNodes.some((node) => to === 'one' || receivers.some((each) => each.node === node)))
+    return [{ reason: 'retention' }];
+  const subscribers = subscribersOf(view, miss);
+  if (subscribers.length > 0 && !subscribers.some((each) => isSubscriber(view, message, each)))
+    return [{ reason: 'absent', from: message }];
+  const ends = to === 'subscribed' ? brokenSubscriptions(view, miss) : endedInFlight(view, miss);
+  const isOfClient = ({ type }: { type: string }) =>
+    to === 'subscribed' || ['left', 'joined', 'restarted'].includes(type);
   const leaves = receivers.map(({ left }) => left).filter(({ seq }) => seq < skip.seq);
-  const isReceiver = (node: number) => receivers.some((each) => each.node === node);
+  return [...leaves, ...ends.map(({ until }) => until).filter(isOfClient)].map((from) => ({ reason: 'absent', from }));
+}
+
+/** Question 3, for a message that no row of the table excuses. */
+function doubtsOf(view: View, miss: Miss): readonly Exemption[] {
+  const { message, receivers, skip } = miss;
+  const mayBeRejected = !message.isAccepted && message.outcomes.length === 0;
   return [
-    ...when(
-      message.exemptNodes.some((node) => guarantees.to === 'one' || isReceiver(node)),
-      'exempt',
-    ),
-    ...leaves.map(byLeave),
-    ...when(isAwaited && receivers.some(({ isStuck }) => isStuck), 'stuck'),
-    ...when(isAwaited && setting.isFinished && setting.outsideModel.some(isReceiver), 'outside-model'),
+    ...when(!message.mayBeRefused && endedInFlight(view, miss).length > 0, 'connection-ended'),
+    ...when(skip === end && receivers.some(({ isStuck }) => isStuck), 'stuck'),
+    ...when(!view.setting.isFinished && (skip === end || mayBeRejected), 'unfinished'),
   ];
 }
 
-function byLeave(from: Session['left']): Exemption {
-  return { reason: from.type === 'joined' ? 'rejoined' : 'left', from };
-}
-
-/** The losses that a weaker guarantee allows after a fault. */
+/** Question 2: the losses that the claims allow. */
 function ofGuarantees(view: View, miss: Miss): readonly Exemption[] {
   const { to, delivery } = view.guarantees;
   const { message, receivers, skip } = miss;
   const lossy = lossyFaults(view, miss).filter(({ from }) => from.seq < skip.seq);
   const isReported = receivers.some(({ subscriptions }) => subscriptions.length > 0);
-  const mayDisconnect = ({ scope, from }: Fault) =>
+  const mayDisconnect = ({ scope, from }: Disturbance) =>
     from.atUs <= deadlineOf(view, message) && (!isReported || scope === 'crash' || scope === 'server');
-  const crashes = recentFaults(view, miss).filter(
+  const crashes = recentFaults(view, miss, 'erases').filter(
     (fault) => fault.from.seq < skip.seq && mayErase(view, message, fault),
   );
   const steps = expiringSteps(view, miss, skip).filter(({ from }) => !isOverdue(view, miss, from.atUs));
+  const isOutsideModel = receivers.some(({ node }) => view.outsideModel.includes(node));
   return [
-    ...byFaults(view, message, 'not-connected', to === 'connected' ? lossy.filter(mayDisconnect) : []),
+    ...byFaults(view, message, 'may-miss', to === 'connected' ? lossy.filter(mayDisconnect) : []),
     ...byFaults(view, message, 'not-persisted', to === 'connected' ? [] : crashes),
-    ...byFaults(view, message, 'at-most-once', delivery === 'at-most-once' ? lossy : []),
+    ...byFaults(view, message, 'may-miss', delivery === 'at-most-once' ? lossy : []),
     ...byFaults(view, message, 'clock-step', steps),
     ...byFaults(view, message, 'handler-error', handlerErrors(view, message.id, receivers[0]!.node)),
+    ...when(skip === end && view.setting.isFinished && isOutsideModel, 'outside-model'),
   ];
 }
 
-function mayErase({ guarantees }: View, message: Message, { scope, until }: Fault): boolean {
-  return !guarantees.persisted && scope === 'crash' && until.seq > message.seq;
+function mayErase({ guarantees }: View, message: Message, { until }: Disturbance): boolean {
+  return !guarantees.persisted && until.seq > message.seq;
 }
 
 /** A history has at most one step, which goes forward. It ages a message that a clock without the step has stamped. */
-function expiringSteps(view: View, route: Route, until: Position): readonly Fault[] {
+function expiringSteps(view: View, route: Route, until: Position): readonly Disturbance[] {
   const { history } = view.guarantees;
   const { message } = route;
   if (typeof history !== 'object' || !view.setting.hasTimes) return [];
   const hasOtherClock = view.contacts.length > 0 && serversOf(view, clientsOn(route)).size > 1;
-  return faultsOn(view, route).filter(({ from, stepUs = 0 }) => {
+  return faultsOn(view, route, 'loses').filter(({ from, stepUs = 0 }) => {
     const ageUs = Math.max(0, (until === end ? from : until).atUs - message.atUs);
     const isAged = from.seq < until.seq && (from.seq > message.seq || hasOtherClock);
     return isAged && ageUs < history.ageUs && ageUs + stepUs >= history.ageUs;
@@ -125,70 +158,58 @@ function brokenSubscriptions(view: View, miss: Miss) {
     .filter(({ from, until }) => from.seq < message.seq && message.seq < until.seq && until.seq < skip.seq);
 }
 
-/** A durable subscription may end at any time. Another must end before the deadline, or a fault must hit it by then. */
-function ofSubscription(view: View, miss: Miss): readonly Exemption[] {
-  const { message, receivers, skip } = miss;
-  const { to, delivery } = view.guarantees;
-  const subscribers = subscribersOf(view, miss);
-  if (subscribers.length > 0 && !subscribers.some((each) => isSubscriber(view, message, each))) {
-    const isSilent = ({ works, got, subscriptions, isProducer }: Session) =>
-      works && got.length + subscriptions.length === 0 && !isProducer;
-    return [{ reason: receivers.every(isSilent) ? 'never-subscribed' : 'not-subscribed', from: message }];
-  }
-  const faults = recentFaults(view, miss)
-    .filter(({ from, onlyDelays }) => !onlyDelays && from.atUs <= deadlineOf(view, message) && from.seq < skip.seq)
-    .filter(({ scope, node }) => scope !== 'client' || receivers.some((each) => each.node === node));
-  return brokenSubscriptions(view, miss).flatMap(({ from, until }) => {
-    const causes = faults.filter((fault) => fault.until.seq > from.seq);
-    const isInTime = until.atUs <= deadlineOf(view, message);
-    const isOfClient = ['left', 'joined', 'restarted'].includes(until.type);
-    const hasLeft = to === 'subscribed' || (isInTime && isOfClient);
-    const hasReconnected = receivers.some(({ node }) => followsFailedSend(view, node, until));
-    const withoutFault = hasReconnected ? when(true, 'reconnected') : when(!message.mayBeRefused, 'connection-ended');
-    return [
-      ...(hasLeft ? [byLeave(until)] : []),
-      ...(!hasLeft && isInTime && causes.length === 0 ? withoutFault : []),
-      ...byFaults(view, message, 'not-connected', to === 'connected' ? causes : []),
-      ...byFaults(view, message, 'at-most-once', delivery === 'at-most-once' ? causes : []),
-    ];
-  });
+function endedInFlight(view: View, miss: Miss) {
+  return brokenSubscriptions(view, miss).filter(({ until }) => until.atUs <= deadlineOf(view, miss.message));
 }
 
-/** Nothing shows that the system has the message, and a fault may have hit it. */
+/** A fault that ends the subscription before the message is due, or a reconnect after an excused failure of a send. */
+function ofBrokenSubscription(view: View, miss: Miss): readonly Exemption[] {
+  const { message, receivers, skip } = miss;
+  const faults = recentFaults(view, miss, 'loses')
+    .filter(({ from }) => from.atUs <= deadlineOf(view, message) && from.seq < skip.seq)
+    .filter(({ scope, node }) => scope !== 'client' || receivers.some((each) => each.node === node))
+    .filter(({ until }) => brokenSubscriptions(view, miss).some(({ from }) => from.seq < until.seq));
+  const hasReconnected = endedInFlight(view, miss).some(({ until }) =>
+    receivers.some(({ node }) => followsFailedSend(view, node, until)),
+  );
+  return [
+    ...byFaults(view, message, 'may-miss', view.allowsMissedMessages ? faults : []),
+    ...when(hasReconnected, 'may-miss'),
+  ];
+}
+
+/** Nobody has the message. */
 function ofFailedSend(view: View, miss: Miss): readonly Exemption[] {
   const { message } = miss;
   if (message.isAccepted) return [];
-  const isAbandoned = message.abandonedSeq !== end.seq;
   const outcomeUs = (message.outcomes.at(-1) ?? end).atUs;
   // A server may still hold an abandoned message, until a later one of its sender has passed.
   const later = view.messages.filter(({ sender, seq }) => sender === message.sender && seq > message.seq);
   const passedUs = Math.min(...later.flatMap(({ arrivals }) => arrivals.map(({ atUs }) => atUs)));
-  const isHeld = ({ from }: Fault) => from.atUs - latencyLimitUs <= Math.max(outcomeUs, passedUs);
-  const delays = ({ from, until }: Fault) => isAbandoned && until.seq > message.seq && from.atUs <= outcomeUs;
-  const causes = [...lossyFaults(view, miss).filter(isHeld), ...recentFaults(view, miss).filter(delays)];
-  const reportsAcknowledgements = view.messages.some((each) => each.sender === message.sender && each.isAcknowledged);
-  const mayBeAccepted = message.isEchoed && !reportsAcknowledgements;
-  if (mayBeAccepted && (causes.length > 0 || !view.setting.listsAllFaults)) return [{ reason: 'echo' }];
-  if (causes.length > 0) return byFaults(view, message, 'unacknowledged', causes);
-  return byFaults(view, message, 'first-attempt', isAbandoned ? unnoticedFaults(view, miss) : []);
+  const lossy = lossyFaults(view, miss).filter(
+    ({ from }) => from.atUs - latencyLimitUs <= Math.max(outcomeUs, passedUs),
+  );
+  if (message.abandonedSeq === end.seq) return byFaults(view, message, 'unacknowledged', lossy);
+  const delays = recentFaults(view, miss, 'excuses a deadline').filter(
+    ({ from, until }) => until.seq > message.seq && from.atUs <= outcomeUs,
+  );
+  return [
+    ...byFaults(view, message, 'unacknowledged', [...lossy, ...delays, ...unnoticedFaults(view, miss)]),
+    ...excusedFailuresOf(view, message),
+  ];
 }
 
 const refusalUs = 1_000_000;
 
-function ofExcusedFailure(view: View, { message }: Miss): readonly Exemption[] {
-  const isGivenUp = !message.isAccepted && message.abandonedSeq !== end.seq;
-  return isGivenUp ? excusedFailuresOf(view, message) : [];
-}
-
-/** The failures of a send that need no fault: refusals of a load or a size, and any failure during a hold. */
+/** The failures of a send that need no fault: refusals of a load or a size, and any failure in a hold or an overload. */
 function excusedFailuresOf(view: View, message: Message) {
   const givingUps = message.outcomes.filter(({ outcome }) => outcome === 'unknown');
   const refusals = [...message.refusals, ...givingUps.filter(({ atUs }) => atUs - message.atUs <= refusalUs)];
   return [
     ...refusals.filter((at) => mayRefuse(view, message, at)).map((at) => ({ reason: 'refused', at }) as const),
     ...[...message.refusals, ...givingUps]
-      .filter((at) => isHeldBy(view, message, at))
-      .map((at) => ({ reason: 'contention', at }) as const),
+      .filter((at) => meetsContention(view, message, at))
+      .map((at) => ({ reason: 'unacknowledged', at }) as const),
   ];
 }
 
@@ -209,50 +230,38 @@ function followsFailedSend(view: View, node: number, until: Position): boolean {
     .some(({ at }) => until.atUs <= at.atUs + refusalUs);
 }
 
-/** Whether a hold was active between the send and this event. */
-function isHeldBy({ holds }: View, message: Message, { seq }: Position): boolean {
-  return holds.some(({ from, until }) => from.seq < seq && until.seq > message.seq);
+/** Whether a hold or an overload was active between the send and this event. */
+function meetsContention({ disturbances }: View, message: Message, { seq }: Position): boolean {
+  return disturbances
+    .filter(({ kind }) => kind === 'hold' || kind === 'overload')
+    .some(({ from, until }) => from.seq < seq && (until.seq > message.seq || until.atUs > message.atUs));
 }
 
 /** The old faults that no earlier attempt could have shown to the sender. */
-function unnoticedFaults(view: View, miss: Miss): readonly Fault[] {
+function unnoticedFaults(view: View, miss: Miss): readonly Disturbance[] {
   const { message } = miss;
   const attempts = earlierOfSender(view, message).filter(
     ({ outcomes }) => (outcomes.at(-1)?.atUs ?? 0) <= message.atUs - latencyLimitUs,
   );
-  return faultsOn(view, miss)
+  return faultsOn(view, miss, 'loses')
     .filter(({ until }) => until.seq < message.seq && attempts.every(({ seq }) => seq < until.seq))
-    .filter((fault) => !fault.onlyDelays && mayLast(view, miss, fault));
-}
-
-/** The history lacks faults, or its end. */
-function ofUnknowns(view: View, miss: Miss): readonly Exemption[] {
-  const { guarantees, setting } = view;
-  const { message, receivers, skip } = miss;
-  const mayBeDisconnected =
-    receivers.some(({ subscriptions }) => subscriptions.length === 0) || brokenSubscriptions(view, miss).length > 0;
-  const mayBeLost = guarantees.to === 'connected' ? mayBeDisconnected : !guarantees.persisted;
-  const needsOnlyFault = !message.isAccepted || guarantees.delivery === 'at-most-once' || mayBeLost;
-  const mayBeRejected = !message.isAccepted && message.outcomes.length === 0;
-  return [
-    ...when(!setting.listsAllFaults && needsOnlyFault, 'faults-unknown'),
-    ...when(!setting.isFinished && (skip === end || mayBeRejected), 'unfinished'),
-  ];
+    .filter((fault) => mayLast(view, miss, fault));
 }
 
 /** For a message that the final read lacks, although the claimed history has it. */
 export function exemptionsOfUnread(view: View, message: Message, read: Position): readonly Exemption[] {
   const route = { message, receivers: [] };
-  const crashes = faultsOn(view, route).filter((fault) => mayErase(view, message, fault));
-  return [
-    ...when(expiringSteps(view, route, read).length > 0, 'clock-step'),
-    ...byFaults(view, message, 'not-persisted', crashes),
-    ...when(!view.guarantees.persisted && !view.setting.listsAllFaults, 'faults-unknown'),
-  ];
+  return inAnyFilling(view, (filled) => {
+    const crashes = faultsOn(filled, route, 'erases').filter((fault) => mayErase(view, message, fault));
+    return [
+      ...when(expiringSteps(filled, route, read).length > 0, 'clock-step'),
+      ...byFaults(view, message, 'not-persisted', crashes),
+    ];
+  });
 }
 
-/** For a message that is delivered again right after the history `view`. */
-export function exemptionsOfRepeat(view: View, id: string, client: number): readonly Exemption[] {
+/** For a message that is delivered again right after the history `view`, if no handler error is left to explain that. */
+export function exemptionsOfRepeat(view: View, id: string): readonly Exemption[] {
   const { guarantees, sessions, restarts } = view;
   const message = view.messages.find((each) => each.id === id)!;
   const holders = sessions.filter(({ got }) => got.some((each) => each.message === id));
@@ -260,13 +269,15 @@ export function exemptionsOfRepeat(view: View, id: string, client: number): read
     left.seq !== end.seq ||
     restarts.some((each) => each.node === node && each.seq > message.seq) ||
     subscriptions.some(({ until }) => until.seq > message.seq && followsFailedSend(view, node, until));
-  if (handlerErrors(view, id, client).length > 0) return [{ reason: 'handler-error' }];
   if (guarantees.delivery !== 'at-least-once') return [];
   if (guarantees.to !== 'one' || message.abandonedSeq !== end.seq || holders.some(hasQuit))
     return [{ reason: 'at-least-once' }];
   const route = { message, receivers: sessions.filter(({ isProducer }) => !isProducer) };
-  const faults = faultsOn(view, route)
-    .filter((fault) => fault.message === undefined)
-    .filter((fault) => fault.stepUs !== undefined || (endsInTime(fault, message) && mayLast(view, route, fault)));
-  return [...byFaults(view, message, 'at-least-once', faults), ...when(!view.setting.listsAllFaults, 'faults-unknown')];
+  return inAnyFilling(view, (filled) => {
+    const faults = [...faultsOn(filled, route, 'loses'), ...faultsOn(filled, route, 'excuses a deadline')]
+      .filter((fault) => fault.message === undefined)
+      .filter((fault) => endsInTime(fault, message) && mayLast(view, route, fault));
+    const hasWrongClock = faultsOn(filled, route, 'loses').some(({ stepUs }) => stepUs !== undefined);
+    return [...byFaults(view, message, 'at-least-once', faults), ...when(hasWrongClock, 'at-least-once')];
+  });
 }

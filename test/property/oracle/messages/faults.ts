@@ -1,6 +1,22 @@
-/** The faults that can explain the loss, the delay or the repeat of a message, by their place and their time. */
+/** The disturbances that can explain the loss, the delay or the repeat of a message, by effect, place and time. */
 import { latencyLimitUs, recoveryLimitUs } from './system.ts';
-import { end, type Fault, type Message, type Session, type View } from './view.ts';
+import { type Disturbance, end, type Kind, type Message, type Session, type View } from './view.ts';
+
+export type Effect = 'erases' | 'loses' | 'excuses a deadline' | 'restarts heal.within';
+
+const ofDelay = ['excuses a deadline', 'restarts heal.within'] as const;
+
+/** The table "Disturbances" of src/checker/README.md, without its last column. An exit has these effects only after a fault. */
+const effects: Readonly<Record<Kind, readonly Effect[]>> = {
+  crash: ['erases', 'loses', ...ofDelay],
+  exit: ['erases', 'loses', ...ofDelay],
+  fault: ['loses', ...ofDelay],
+  delay: ofDelay,
+  command: ['loses'],
+  overload: ['restarts heal.within'],
+  hold: [],
+  unlogged: ['erases', 'loses', 'restarts heal.within'],
+};
 
 /** A message on its way to one member, or to any consumer of a queue. */
 export interface Route {
@@ -26,7 +42,7 @@ export function serversOf({ contacts }: View, nodes: readonly number[]): Readonl
   );
 }
 
-function hits(view: View, { scope, node, peers }: Fault, origins: readonly number[]): boolean {
+function hits(view: View, { scope, node, peers }: Disturbance, origins: readonly number[]): boolean {
   if (scope === 'client' && !origins.includes(node!)) return false;
   if (node === undefined || view.contacts.length === 0) return true;
   const isUsed = (other: number) =>
@@ -35,20 +51,24 @@ function hits(view: View, { scope, node, peers }: Fault, origins: readonly numbe
   return scope === 'client' || serversOf(view, origins).has(node);
 }
 
-export function faultsOn(view: View, route: Route): readonly Fault[] {
-  return view.faults.filter((fault) => hits(view, fault, clientsOn(route)));
+/** The disturbances with this effect on the route, at any time. */
+export function faultsOn(view: View, route: Route, effect: Effect): readonly Disturbance[] {
+  return view.disturbances
+    .filter((each) => effects[each.kind].includes(effect) && hits(view, each, clientsOn(route)))
+    .filter((each) => each.kind !== 'exit' || followsFault(view, each));
+}
+
+/** Whether a server that this one reaches has had a recent fault which loses packets. */
+function followsFault(view: View, { node, from }: Disturbance): boolean {
+  return view.disturbances
+    .filter(({ kind }) => kind === 'crash' || kind === 'fault')
+    .filter((fault) => fault.from.seq < from.seq && from.atUs < fault.until.atUs + recoveryLimitUs)
+    .some((fault) => hits(view, fault, [node!]));
 }
 
 /** The errors of the client's handler for this message. In a queue, those of all workers. */
-export function handlerErrors({ faults, guarantees }: View, id: string, client: number): readonly Fault[] {
-  return faults.filter(({ message, node }) => message === id && (node === client || guarantees.to === 'one'));
-}
-
-/** Whether a server has exited without a recent fault of a server that it reaches. */
-export function isOwnExit(view: View, { name, node, from }: Fault): boolean {
-  if (name !== 'exit') return false;
-  const isRecent = (fault: Fault) => fault.from.seq < from.seq && from.atUs < fault.until.atUs + recoveryLimitUs;
-  return !view.faults.some((fault) => isRecent(fault) && !fault.onlyDelays && hits(view, fault, [node!]));
+export function handlerErrors({ disturbances, guarantees }: View, id: string, client: number): readonly Disturbance[] {
+  return disturbances.filter(({ message, node }) => message === id && (node === client || guarantees.to === 'one'));
 }
 
 /** The messages that reached the client through the system before this one was sent. */
@@ -64,13 +84,13 @@ export function isAhead(other: Message, message: Message): boolean {
 
 /** The time at which a limit ends, if the clock stands still during each hold. */
 export function afterHolds(view: View, fromUs: number, limitUs: number): number {
-  const hold = view.holds.find(({ until }) => until.atUs > fromUs);
+  const hold = view.disturbances.find(({ kind, until }) => kind === 'hold' && until.atUs > fromUs);
   const freeUs = Math.max(0, (hold?.from ?? end).atUs - fromUs);
   if (hold === undefined || freeUs >= limitUs) return fromUs + limitUs;
   return afterHolds(view, hold.until.atUs, limitUs - freeUs);
 }
 
-/** Whether the recovery limit has passed between the times, with no fault and no progress of the messages ahead. */
+/** Whether the recovery limit has passed between the times, with no fault, no overload and no progress of the messages ahead. */
 export function isOverdue(view: View, route: Route, untilUs: number, fromUs = route.message.atUs): boolean {
   const { message, receivers } = route;
   const ahead = view.messages.filter((each) => isAhead(each, message));
@@ -80,8 +100,10 @@ export function isOverdue(view: View, route: Route, untilUs: number, fromUs = ro
     ...ahead.flatMap(({ id }) => lists.flatMap((got) => got.find((each) => each.message === id) ?? [])),
     ...earlierOfSender(view, message).flatMap(({ outcomes }) => outcomes.slice(-1)),
   ];
-  const faults = faultsOn(view, route).filter((fault) => !isOwnExit(view, fault));
-  const busy = [...faults, ...progress.map((each) => ({ from: each, until: each }))];
+  const busy = [
+    ...faultsOn(view, route, 'restarts heal.within'),
+    ...progress.map((each) => ({ from: each, until: each })),
+  ];
   return busy.some(({ until: { atUs: quietUs } }) => {
     const dueUs = afterHolds(view, quietUs, recoveryLimitUs);
     const isQuiet = busy.every(({ from, until }) => until.atUs <= quietUs || from.atUs > dueUs);
@@ -93,20 +115,24 @@ export function earlierOfSender({ messages }: View, message: Message): readonly 
   return messages.filter(({ sender, seq }) => sender === message.sender && seq < message.seq);
 }
 
-export function endsInTime({ until }: Fault, message: Message): boolean {
+export function endsInTime({ until }: Disturbance, message: Message): boolean {
   return until.atUs + recoveryLimitUs >= message.atUs;
 }
 
 /** The faults that ended in time for the message, and began before it was overdue or declared lost. */
-export function recentFaults(view: View, route: Route): readonly Fault[] {
+export function recentFaults(view: View, route: Route, effect: Effect): readonly Disturbance[] {
   const { message } = route;
-  return faultsOn(view, route)
+  return faultsOn(view, route, effect)
     .filter((fault) => endsInTime(fault, message))
     .filter(({ from }) => from.seq < message.declaredLost.seq && !isOverdue(view, route, from.atUs));
 }
 
 /** A fault lasts until a message that was sent after its end has passed the same way. */
-export function mayLast(view: View, { message, receivers }: Route, { scope, node, peers, until }: Fault): boolean {
+export function mayLast(
+  view: View,
+  { message, receivers }: Route,
+  { scope, node, peers, until }: Disturbance,
+): boolean {
   const involvesServer = scope !== 'client' || peers !== undefined;
   if (involvesServer && message.atUs < until.atUs + latencyLimitUs) return true;
   const isOfReceiver = scope === 'client' && node !== message.sender;
@@ -122,6 +148,6 @@ export function mayLast(view: View, { message, receivers }: Route, { scope, node
 }
 
 /** The recent faults that can still lose the message. */
-export function lossyFaults(view: View, route: Route): readonly Fault[] {
-  return recentFaults(view, route).filter((fault) => !fault.onlyDelays && mayLast(view, route, fault));
+export function lossyFaults(view: View, route: Route): readonly Disturbance[] {
+  return recentFaults(view, route, 'loses').filter((fault) => mayLast(view, route, fault));
 }

@@ -11,7 +11,7 @@ import { withCauses } from '../../../support/results.ts';
 import { runs } from '../../runs.ts';
 import { type Choices, choicesOf } from '../choices.ts';
 import { anomalies, type Delivery, plant, renumbered } from './anomalies.ts';
-import { circumstances, retentionUs, withContacts, withDeclaredLoss, withHandlerError } from './circumstances.ts';
+import { circumstances, retentionUs, withContacts, withDeclaredLoss, withHandlerErrors } from './circumstances.ts';
 import { latencyLimitUs, recoveryLimitUs, System } from './system.ts';
 import type { Setting } from './view.ts';
 
@@ -31,16 +31,14 @@ export function verdictOf(
   guarantees: Guarantees,
   options: Partial<Setting> & { readonly isCompressed?: boolean } = {},
 ) {
-  const { isFinished, hasTimes, outsideModel, ...setting } = { ...plainSetting, ...options, guarantees };
+  const { isFinished, hasTimes, ...claims } = { ...plainSetting, ...options, guarantees };
   const timeOf = (seq: number) => (hasTimes ? events.find((event) => event.seq === seq)?.atUs : undefined);
-  const isOutsideModel = (node: number) => outsideModel.includes(node);
-  const limits = { latencyLimitUs, recoveryLimitUs };
-  const checker = new MessageChecker({ ...setting, ...limits, timeOf, isOutsideModel, nameOfNode: String });
+  const checker = new MessageChecker({ ...claims, latencyLimitUs, recoveryLimitUs, timeOf, nameOfNode: String });
   for (const event of events) checker.record(hasTimes ? event : { ...event, atUs: undefined });
   return withCauses(checker.findings(isFinished));
 }
 
-const plainSetting = { isFinished: true, checksLatency: true, listsAllFaults: true, hasTimes: true, outsideModel: [] };
+const plainSetting = { isFinished: true, deadline: 'from-send', sendersNeedOutcomes: true, hasTimes: true } as const;
 
 export function* correctHistories(guarantees: Guarantees, count: number) {
   for (let seed = 0; seed < count; seed++) {
@@ -71,12 +69,16 @@ export function* damagedHistories(guarantees: Guarantees) {
     for (const add of Object.values(circumstances))
       if (choices.once(7)) events = renumbered(add({ events, target, setting, choices }));
     const ofHandler = choicesOf([guarantees, seed, 'handler']);
-    if (ofHandler.once(7)) events = renumbered(withHandlerError({ events, target, setting, choices: ofHandler }));
+    if (ofHandler.once(7)) events = renumbered(withHandlerErrors({ events, target, setting, choices: ofHandler }));
+    // Only a log may lack faults, and its senders need no outcomes.
+    if (!setting.sendersNeedOutcomes) events = renumbered([unloggedFault, ...events]);
     if (choices.once(4)) events = renumbered(withDeclaredLoss({ events, target, setting, choices }));
     if (!setting.isFinished) events = events.slice(0, Math.max(1, events.length - choices.below(30)));
     yield { seed, events, setting };
   }
 }
+
+const unloggedFault = { type: 'fault', scope: 'crash', assumption: 'unlogged', seq: 0, atUs: 0 } as const;
 
 function settingOf(claimed: Guarantees, choices: Choices): Setting {
   const hasTimes = !choices.once(12);
@@ -84,10 +86,9 @@ function settingOf(claimed: Guarantees, choices: Choices): Setting {
   return {
     guarantees: expires ? { ...claimed, history: { ageUs: retentionUs } } : claimed,
     isFinished: !choices.once(10),
-    checksLatency: hasTimes && !choices.once(4),
-    listsAllFaults: !choices.once(10),
+    deadline: hasTimes && !choices.once(4) ? 'from-send' : 'none',
+    sendersNeedOutcomes: !choices.once(10),
     hasTimes,
-    outsideModel: choices.once(12) ? [1 + choices.below(4)] : [],
   };
 }
 

@@ -1,5 +1,5 @@
 /** Whether a wait for a message was too long. */
-import { byFaults, type Exemption, exemptionsOfMiss } from './exemptions.ts';
+import { byFaults, type Exemption, exemptionsOfMiss, inAnyFilling } from './exemptions.ts';
 import { afterHolds, isAhead, isOverdue, mayLast, type Route, recentFaults } from './faults.ts';
 import { latencyLimitUs, recoveryLimitUs } from './system.ts';
 import { end, type Position, type View } from './view.ts';
@@ -8,26 +8,31 @@ import { end, type Position, type View } from './view.ts';
 export function judgeWait(view: View, route: Route, until: Position): 'late' | 'overdue' | readonly Exemption[] {
   const { message, receivers } = route;
   if (receivers.every(({ joinedSeq }) => message.seq < joinedSeq)) return [];
-  if (!view.setting.checksLatency || message.isProbe) return hasMissedRecovery(view, route, until) ? 'overdue' : [];
+  if (view.setting.deadline === 'none' || message.isProbe)
+    return hasMissedRecovery(view, route, until) ? 'overdue' : [];
   const limitUs = afterHolds(view, message.atUs, latencyLimitUs);
   if (until.atUs <= limitUs) return [];
-  // A fault exempts a delay if it began within the latency limit.
   const whole = wholeRouteOf(view, route);
-  const faults = recentFaults(view, whole).filter((fault) => {
-    const isOfConsumer = fault.scope === 'client' && fault.node !== message.sender;
-    return fault.from.atUs <= limitUs && mayLast(view, isOfConsumer ? whole : route, fault);
-  });
-  if (faults.length === 0) return 'late';
-  if (isOverdue(view, whole, until.atUs - latencyLimitUs)) return 'overdue';
-  return byFaults(view, message, 'delayed', faults);
+  // A fault exempts a delay if it began before the deadline. One that the log may lack exempts none.
+  const causesIn = (filled: View) =>
+    recentFaults(filled, whole, 'excuses a deadline').filter((fault) => {
+      const isOfConsumer = fault.scope === 'client' && fault.node !== message.sender;
+      return fault.from.atUs <= limitUs && mayLast(view, isOfConsumer ? whole : route, fault);
+    });
+  const logged = { ...view, disturbances: view.disturbances.filter(({ kind }) => kind !== 'unlogged') };
+  if (causesIn(logged).length === 0) return 'late';
+  const excuses = inAnyFilling(logged, (filled) =>
+    isOverdue(filled, whole, until.atUs - latencyLimitUs) ? [] : byFaults(view, message, 'delayed', causesIn(filled)),
+  );
+  return excuses.length === 0 ? 'overdue' : excuses;
 }
 
 /** Without a latency limit, only a message that the system may not lose has a deadline. */
 function hasMissedRecovery(view: View, route: Route, until: Position): boolean {
   const { message } = route;
   const start = message.isAcknowledged && message.abandonedSeq === end.seq ? message : message.commit;
-  if (!view.setting.listsAllFaults || !isOverdue(view, wholeRouteOf(view, route), until.atUs, start.atUs)) return false;
-  return exemptionsOfMiss(view, { ...route, skip: until }).every(({ reason }) => reason === 'exempt');
+  if (!isOverdue(view, wholeRouteOf(view, route), until.atUs, start.atUs)) return false;
+  return exemptionsOfMiss(view, { ...route, skip: until }).every(({ reason }) => reason === 'retention');
 }
 
 /** Whether the receiver has just got another message of the same backlog. One finding may then stand for both. */

@@ -2,7 +2,7 @@
 import type { HistoryEvent } from '../../../../src/checker/index.ts';
 import { Expected } from '../expected.ts';
 import { type Exemption, exemptionsOfMiss, exemptionsOfRepeat, exemptionsOfUnread, type Miss } from './exemptions.ts';
-import { recentFaults } from './faults.ts';
+import { handlerErrors, recentFaults } from './faults.ts';
 import { isCatchingUp, judgeWait } from './latency.ts';
 import { orderOf } from './order.ts';
 import { latencyLimitUs } from './system.ts';
@@ -44,8 +44,15 @@ function judgeRepeats(view: View, { id, arrivals }: Message, expected: Expected)
   const { guarantees, sessions } = view;
   const ofQueue = arrivals.toSorted((a, b) => a.seq - b.seq);
   const groups = guarantees.to === 'one' ? [ofQueue] : sessions.flatMap(({ incarnations }) => incarnations);
-  for (const repeat of groups.flatMap((got) => got.filter(({ message }) => message === id).slice(1))) {
-    const reasons = reasonsOf(exemptionsOfRepeat(before(view, repeat), id, repeat.node));
+  const repeats = groups.flatMap((got) => got.filter(({ message }) => message === id).slice(1));
+  // One error of a handler excuses one repeat.
+  const spent = new Set<number>();
+  for (const repeat of repeats.sort((a, b) => a.seq - b.seq)) {
+    const error = handlerErrors(view, id, repeat.node).find(
+      ({ from }) => from.seq < repeat.seq && !spent.has(from.seq),
+    );
+    if (error !== undefined) spent.add(error.from.seq);
+    const reasons = error ? ['handler-error' as const] : reasonsOf(exemptionsOfRepeat(before(view, repeat), id));
     if (reasons.length === 0) expected.add('duplicated', id);
     else expected.exempt('duplicated', id, reasons);
   }
@@ -62,7 +69,7 @@ function judgeRead(view: View, message: Message, expected: Expected): void {
   else {
     expected.add('lost', message.id, 'unexpected');
     // If a crash has erased the message, that does not explain what went wrong before the crash.
-    if (view.faults.some(({ scope, until }) => scope === 'crash' && until.seq > message.seq))
+    if (view.disturbances.some(({ scope, until }) => scope === 'crash' && until.seq > message.seq))
       expected.doubtCause('lost', message.id);
   }
 }
@@ -94,11 +101,13 @@ function isVoid({ isRejected, isProbe, isAccepted }: Message): boolean {
   return isRejected || (isProbe && !isAccepted);
 }
 
-/** The misses for which a run waits at the end of this history. */
+/** The misses for which a run waits at the end of this history. It may still come back into its fault model. */
 export function awaitedMisses(view: View, id: string): readonly Miss[] {
   const message = view.messages.find((each) => each.id === id);
   if (message === undefined || isVoid(message)) return [];
-  return missesOf(view, message, orderOf(view)).filter((miss) => exemptionsOfMiss(view, miss).length === 0);
+  return missesOf(view, message, orderOf(view)).filter(
+    (miss) => exemptionsOfMiss({ ...view, outsideModel: [] }, miss).length === 0,
+  );
 }
 
 function declaredMisses(view: View, { id, declaredLost }: Message): readonly Miss[] {
@@ -110,8 +119,9 @@ function isStanding(view: View, message: Message): boolean {
   const misses = declaredMisses(view, message);
   if (misses.every(({ skip }) => skip === end)) return misses.length > 0;
   const [arrival] = lateArrivalsOf(view, message);
-  const hasFault = view.faults.some(
-    ({ from }) => message.declaredLost.seq < from.seq && from.seq < (arrival ?? end).seq,
+  const hasFault = view.disturbances.some(
+    ({ kind, from }) =>
+      kind !== 'hold' && kind !== 'overload' && message.declaredLost.seq < from.seq && from.seq < (arrival ?? end).seq,
   );
   return misses[0]!.message.commit !== end && (arrival === undefined || hasFault);
 }
@@ -133,10 +143,7 @@ function judgeMisses(view: View, message: Message, order: Order, expected: Expec
   if (isVoid(message)) {
     const isRetry = (each: Message) => each.isProbe && each.sender === message.sender && each.seq > message.seq;
     const hasFailed = message.isProbe && view.messages.filter(isRetry).every(isVoid);
-    const reasons = [
-      'failed-probe',
-      ...(view.setting.outsideModel.length > 0 ? ['outside-model' as const] : []),
-    ] as const;
+    const reasons = ['stuck', ...(view.outsideModel.length > 0 ? ['outside-model' as const] : [])] as const;
     if (hasFailed) expected.allowExemptions(kind, id, reasons);
     const counts = (miss: Miss) =>
       !isOutside(miss) && (!message.isRejected || miss.receivers.some(({ isStuck }) => isStuck));
@@ -144,7 +151,6 @@ function judgeMisses(view: View, message: Message, order: Order, expected: Expec
     return;
   }
   if (order.isAgreed && mayLeaveGap(view, message)) expected.allow(kind, id);
-  if (view.sessions.length === 0 && !view.setting.listsAllFaults) expected.exempt(kind, id, ['no-receiver']);
   const declared = declaredMisses(view, message);
   const hasWaited = ({ receivers }: Miss) =>
     declared.some((each) => view.guarantees.to === 'one' || each.receivers[0]!.joinedSeq === receivers[0]!.joinedSeq);
@@ -169,26 +175,36 @@ function addMissing({ id, isAccepted, abandonedSeq }: Message, isKept: boolean, 
   else expected.add(!isAccepted && abandonedSeq !== end.seq ? 'send-failed' : 'lost', id, 'unexpected');
 }
 
+const reasonsOfDelays = ['delayed', 'unknown-fault', 'outside-model'] as const;
 const causesOfDelays = ['out-of-order', 'lost', 'send-failed', 'not-delivered', 'unexpected'] as const;
+
+/** Adds the exemptions that the message had before one of these began. */
+function withEarlier(view: View, miss: Miss, exemptions: readonly Exemption[]): readonly Exemption[] {
+  const starts = new Set(exemptions.flatMap(({ from }) => from ?? []).filter(({ seq }) => seq < miss.skip.seq));
+  const all = [...exemptions];
+  for (const skip of starts) {
+    const earlier = exemptionsOfMiss(view, { ...miss, skip });
+    all.push(...earlier);
+    for (const { from = end } of earlier) if (from.seq < skip.seq) starts.add(from);
+  }
+  return all;
+}
 
 /** An exemption does not cover the time before it. In an unfinished history, the wait lasts until the last event. */
 function judgeExempted(view: View, miss: Miss, exemptions: readonly Exemption[], expected: Expected): void {
   const { message, receivers } = miss;
   const { id } = message;
   const kind = exists(message) ? 'not-delivered' : 'lost';
-  const starts = exemptions.flatMap(({ from }) => from ?? []).sort((a, b) => a.seq - b.seq);
-  const atStarts = starts
-    .filter(({ seq }) => seq < miss.skip.seq)
-    .map((skip) => exemptionsOfMiss(view, { ...miss, skip }));
-  const all = [...exemptions, ...atStarts.flat()];
+  const all = withEarlier(view, miss, exemptions);
+  const starts = all.flatMap(({ from }) => from ?? []).sort((a, b) => a.seq - b.seq);
   const isStuckProbe = message.isProbe && receivers.some(({ isStuck }) => isStuck);
   const reasons = isStuckProbe ? ['stuck' as const] : reasonsOf(all);
-  const isOpen = view.setting.checksLatency && reasonsOf(exemptions).includes('unfinished');
+  const isOpen = view.setting.deadline !== 'none' && reasonsOf(exemptions).includes('unfinished');
   const until = starts[0] ?? (isOpen ? (view.events.at(-1) as Event) : undefined);
   const wait = until !== undefined && message.isAccepted ? judgeWait(view, miss, until) : [];
-  if (until !== undefined) expected.allowExemptions('late', id, ['delayed', 'own-exit', 'outside-model']);
+  if (until !== undefined) expected.allowExemptions('late', id, reasonsOfDelays);
   // A handler error shows that the message has arrived, so it may be late although an earlier fault allows its loss.
-  const arrival = exemptions.find(({ reason }) => reason === 'handler-error')?.from;
+  const arrival = all.find(({ reason }) => reason === 'handler-error')?.from;
   const mayBeLate = arrival !== undefined && arrival !== until && typeof judgeWait(view, miss, arrival) === 'string';
   if (typeof wait !== 'string') {
     if (mayBeLate) expected.allow('late', id);
@@ -199,7 +215,7 @@ function judgeExempted(view: View, miss: Miss, exemptions: readonly Exemption[],
   // An exemption without a start, such as a fault that the history may lack, can cover the whole wait.
   const mayBeCovered = all.some(({ from, reason }) => from === undefined && reason !== 'unfinished');
   const mayBeBacklog = wait === 'overdue' && isCatchingUp(view, miss, until!);
-  const isOutsideModel = receivers.some(({ node }) => view.setting.outsideModel.includes(node));
+  const isOutsideModel = receivers.some(({ node }) => view.outsideModel.includes(node));
   if (mayBeCovered || mayBeBacklog || isOutsideModel) {
     expected.allow('late', id);
     expected.allowExemptions(kind, id, reasons);
@@ -216,11 +232,13 @@ function judgeDeliveryTimes(view: View, { id, atUs, commit, arrivals }: Message,
     const message = { ...earlier.messages.find((each) => each.id === id)!, isAccepted: true };
     const route = { message, receivers: [earlier.sessions[nth]!] };
     const wait = judgeWait(earlier, route, first);
-    if (typeof wait !== 'string') expected.exempt('late', id, reasonsOf(wait));
+    const isDoubt = typeof wait !== 'string' && reasonsOf(wait).includes('unknown-fault');
+    if (isDoubt && isCatchingUp(earlier, route, first)) expected.exempt('late', id, ['unknown-fault', 'delayed']);
+    else if (typeof wait !== 'string') expected.exempt('late', id, reasonsOf(wait));
     else if (wait === 'overdue' && isCatchingUp(earlier, route, first)) {
       expected.allow('late', id);
-      expected.allowExemptions('late', id, ['delayed', 'own-exit', 'outside-model']);
-    } else if (view.setting.outsideModel.includes(node)) expected.exempt('late', id, ['outside-model']);
+      expected.allowExemptions('late', id, reasonsOfDelays);
+    } else if (earlier.outsideModel.includes(node)) expected.exempt('late', id, ['outside-model']);
     else expected.add('late', id, ...causesOfDelays);
   }
 }
@@ -230,11 +248,11 @@ function judgeOutcome(view: View, message: Message, expected: Expected): void {
   const { allowsMissedMessages, sessions, messages, setting } = view;
   const { id, sender, process, outcomes, isProbe } = message;
   const isWaiting = message.hasLivingSender && sessions.some(({ node, works }) => works && node === sender);
-  if (allowsMissedMessages || !setting.isFinished || !setting.listsAllFaults) return;
+  if (allowsMissedMessages || !setting.isFinished || !setting.sendersNeedOutcomes) return;
   if (!isWaiting || outcomes.length > 0 || isProbe) return;
   const getsAcknowledgements = messages.some((each) => each.process === process && each.isAcknowledged);
-  const isHit = recentFaults(view, { message, receivers: [] }).some(({ onlyDelays }) => !onlyDelays);
+  const isHit = recentFaults(view, { message, receivers: [] }, 'loses').length > 0;
   if (message.commit !== end && (isHit || !getsAcknowledgements)) return;
-  if (setting.outsideModel.includes(sender!)) expected.exempt('unresolved', id, ['outside-model']);
+  if (view.outsideModel.includes(sender!)) expected.exempt('unresolved', id, ['outside-model']);
   else expected.add('unresolved', id, 'lost', 'not-delivered', 'unexpected');
 }

@@ -1,5 +1,5 @@
 /** A history of one room as plain lists. It shares no code with the checker, and nothing here is incremental. */
-import type { HistoryEvent } from '../../../../src/checker/index.ts';
+import type { HistoryClaims, HistoryEvent } from '../../../../src/checker/index.ts';
 import type { Guarantees } from '../../../../src/contract/index.ts';
 
 export type Event<Type = HistoryEvent['type']> = HistoryEvent & { readonly type: Type; readonly atUs: number };
@@ -10,23 +10,30 @@ export type Position = typeof end;
 export type View = ReturnType<typeof viewOf>;
 export type Message = View['messages'][number];
 export type Session = View['sessions'][number];
-export type Fault = View['faults'][number];
+export type Disturbance = View['disturbances'][number];
 
 /** What the checker knows besides the events. */
 export interface Setting {
   readonly guarantees: Guarantees;
   readonly isFinished: boolean;
-  readonly checksLatency: boolean;
-  readonly listsAllFaults: boolean;
+  /** `../deadlines` judges those of protocols with connections. */
+  readonly deadline: HistoryClaims['deadline'];
+  readonly sendersNeedOutcomes: boolean;
   readonly hasTimes: boolean;
-  /** The clients whose servers have had more faults than the model allows. */
-  readonly outsideModel: readonly number[];
 }
+
+/** An overload holds for this long after its event. */
+const overloadUs = 1_000_000;
 
 /** The history as it was before this event. */
 export function before({ events, setting }: View, { seq }: Position): View {
   const earlier = events.filter((event) => event.seq < seq);
-  return viewOf(earlier, { ...setting, isFinished: true, outsideModel: [] });
+  return viewOf(earlier, { ...setting, isFinished: true });
+}
+
+/** The filling of the history in which no assumed fault has happened. `view` itself is the one in which all have. */
+export function withoutAssumptions(view: View): View {
+  return { ...view, disturbances: view.disturbances.filter(({ assumption }) => assumption === undefined) };
 }
 
 export function viewOf(events: readonly HistoryEvent[], setting: Setting) {
@@ -109,15 +116,35 @@ export function viewOf(events: readonly HistoryEvent[], setting: Setting) {
   });
 
   const faults = all('fault').map((from) => {
-    const { scope, node, peers, name, onlyDelays = false, stepUs, message } = from;
+    const { scope, node, peers, name, stepUs, message, assumption } = from;
     const isAtPlace = (other: Event<'recovered'>) =>
       other.scope === scope && other.node === node && other.name === name;
     const until: Position = all('recovered').find((other) => other.seq > from.seq && isAtPlace(other)) ?? end;
-    return { scope, node, peers, name, onlyDelays, stepUs, message, from, until };
+    return { kind: kindOf(from), scope, node, peers, stepUs, message, assumption, from: from as Position, until };
   });
+  const everywhere = (kind: Kind, from: Position, until: Position): (typeof faults)[number] => {
+    const nothing = { node: undefined, peers: undefined, stepUs: undefined, message: undefined, assumption: undefined };
+    return { kind, scope: 'server', ...nothing, from, until };
+  };
   // The union of the holds does not depend on which end belongs to which start.
-  const holds = all('hold-started').map((from, nth) => ({ from, until: all('hold-ended')[nth] ?? end }));
+  const holds = all('hold-started').map((from, nth) => everywhere('hold', from, all('hold-ended')[nth] ?? end));
+  const overloads = all('node-overloaded').map((from) =>
+    everywhere('overload', from, { seq: from.seq, atUs: from.atUs + overloadUs }),
+  );
+  const disturbances = [...faults, ...holds, ...overloads];
+  const outsideModel = all('outside-model')
+    .filter((from) => next(from, 'inside-model').seq === end.seq)
+    .map(({ node }) => node);
   const allowsMissedMessages = guarantees.to === 'connected' || guarantees.delivery === 'at-most-once';
-  const lists = { delivered, sessions, messages, faults, holds, restarts, contacts: all('contact') };
+  const lists = { delivered, sessions, messages, disturbances, outsideModel, restarts, contacts: all('contact') };
   return { events, setting, guarantees, allowsMissedMessages, read, failedRead: all('read-failed')[0], ...lists };
+}
+
+export type Kind = 'crash' | 'exit' | 'fault' | 'delay' | 'command' | 'overload' | 'hold' | 'unlogged';
+
+function kindOf({ name, scope, onlyDelays, assumption }: Event<'fault'>): Kind {
+  if (assumption === 'unlogged') return 'unlogged';
+  if (name === 'exit' || name === 'command') return name;
+  if (onlyDelays) return 'delay';
+  return scope === 'crash' ? 'crash' : 'fault';
 }

@@ -147,13 +147,13 @@ function wholeLists(view: View, message: Message, expected: Expected): void {
   const { id, seq } = message;
   const kind = message.isAcknowledged ? 'not-delivered' : 'lost';
   if (message.deletion !== undefined) return;
-  if (view.removal !== undefined) expected.allowExemptions(kind, id, ['left', 'before-list', 'not-persisted']);
+  if (view.removal !== undefined) expected.allowExemptions(kind, id, ['absent', 'retention', 'not-persisted']);
   for (const screen of view.screens.filter((list) => !settledIn(list).includes(id))) {
     const wasShown = view.lists.some((list) => list.node === screen.node && settledIn(list).includes(id));
     // The sender may mark its message as pending while a change of it has not succeeded.
     const isChanging = screen.node === 1 && message.versions.slice(1).some(({ outcome }) => outcome !== 'acknowledged');
     if (isChanging && screen.entries.some((entry) => entry.message === id)) continue;
-    if (!covers(view, screen, message)) expected.exempt(kind, id, wasShown ? [] : ['before-list']);
+    if (!covers(view, screen, message)) expected.exempt(kind, id, wasShown ? [] : ['retention']);
     else if (view.mayForget(seq)) expected.exempt(kind, id, wasShown ? [] : ['not-persisted']);
     else if (!message.isAcknowledged) expected.exempt(kind, id, ['unacknowledged']);
     else expected.add('not-delivered', id, 'lost', 'unexpected');

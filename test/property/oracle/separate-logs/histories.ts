@@ -23,9 +23,9 @@ export function* histories(): Iterable<readonly string[]> {
 export function verdictOf(events: readonly string[]) {
   const logs = [ids.flatMap((id) => [`a broadcast ${id}`, `${id} acknowledged`]), events.map((event) => `b ${event}`)];
   const guarantees = { to: 'subscribed', order: 'per-sender' } as const;
-  const { findings, counts } = checkLogs(
+  const { findings, counts, questions } = checkLogs(
     logs.map((lines) => lines.join('\n')),
     { guarantees, isComplete: true },
   );
-  return { findings: causesOf(findings), counts };
+  return { findings: causesOf(findings), counts, questions };
 }
