@@ -135,11 +135,14 @@ function listChangeOf(recording: Recording, seq: number) {
 
 /** `extent` says which part of the room's history was read: `final` is all of it, after the test. */
 function readOf(recording: Recording, seq: number) {
-  const { extent, beyondHead } = recording.detailsOf<'read'>(seq);
+  const { extent, beyondHead, instance, elsewhere = [], replay = false } = recording.detailsOf<'read'>(seq);
   const items = recording
     .messagesReadAt(seq)
     .map(({ message, body }) => ({ message: recording.messages.textOf(message), content: body }));
   let startedSeq = recording.startOfTie(recording.startOfRead(seq));
   if (recording.files.length > 1) startedSeq = extent === 'final' ? recording.length : beforeLog;
-  return { extent, items, startedSeq, beyondHead: beyondHead?.map(String) };
+  const { nodes } = recording;
+  const holders = new Map(elsewhere.map((each) => [String(each.message), nodes.numberOf(each.instance)]));
+  const source = instance === undefined ? undefined : { instance: nodes.numberOf(instance), holders };
+  return { extent, items, startedSeq, beyondHead: beyondHead?.map(String), source, isReplay: replay };
 }

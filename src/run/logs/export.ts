@@ -117,6 +117,8 @@ function lineOf(event: HistoryEvent, nameOf: ExportedRun['nameOf']): WrittenLine
         extent: event.extent,
         startLine: firstEventLine + event.startedSeq,
         beyondHead: event.beyondHead?.slice(),
+        ...sourceOf(event, nameOf),
+        replay: event.isReplay,
       };
     default:
       return nodeLineOf(event, nameOf);
@@ -160,6 +162,16 @@ function nodeLineOf(event: NodeEvent, nameOf: ExportedRun['nameOf']): WrittenLin
     default:
       return { event: event.type, node: nameOf(event.node), room: event.room };
   }
+}
+
+/** The checker asks for the holder of a message only if the read lacks that message. */
+function sourceOf({ source, items }: EventOf<'read'>, nameOf: ExportedRun['nameOf']) {
+  if (source === undefined) return {};
+  const returned = new Set(items.map(({ message }) => message));
+  const elsewhere = [...source.holders]
+    .filter(([message]) => !returned.has(message))
+    .map(([message, holder]) => ({ message: idAndBodyOf({ message }).message, instance: nameOf(holder) }));
+  return { instance: nameOf(source.instance), elsewhere };
 }
 
 function placeOf(event: EventOf<'fault' | 'recovered'>, nameOf: ExportedRun['nameOf']) {

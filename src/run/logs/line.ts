@@ -198,6 +198,12 @@ export const lineSchema = z.discriminatedUnion('event', [
       .array(message)
       .optional()
       .describe('messages that exist, but are newer than the message that the response claims is the newest'),
+    instance: name.optional().describe('the server instance that has answered'),
+    elsewhere: z
+      .array(z.object({ message, instance: name }))
+      .optional()
+      .describe('messages that this `instance` lacks, each with an instance that has returned it'),
+    replay: z.boolean().optional().describe('the messages are the deliveries of a peer since its last restart'),
   }),
   line('read-failed', 'the final read of the node got no answer, so the history is undecided', { node, room }),
   line('options', 'defaults for the options of tutti check', {
