@@ -74,6 +74,8 @@ export class Disturbances {
   faultCount = 0;
   /** The event at which the run crashes all servers. That crash is the test of persistence, so it exempts nothing. */
   finalCrashSeq = never;
+  /** Whether the history has a fault without an end. */
+  hasAssumedEnds = false;
   readonly contacts: Contacts;
   readonly clockSteps: ClockSteps<Disturbance>;
   /** Invariant: this list and those below are sorted by their starts. */
@@ -91,7 +93,6 @@ export class Disturbances {
   #activeHoldCount = 0;
   /** Stands for each fault that the history may lack, so it fits any place and time. */
   #unlogged: Disturbance | undefined;
-  #hasAssumedEnds = false;
   /** These two are keyed by client and room. */
   readonly #reachableSinceUs = new Map<string, number>();
   readonly #outsideModel = new Set<string>();
@@ -142,7 +143,7 @@ export class Disturbances {
     const faults = this.#listFor(event);
     assert((faults.at(-1)?.startSeq ?? -1) <= event.seq, 'faults are recorded in order');
     faults.push(fault);
-    this.#hasAssumedEnds ||= assumption === 'no-end';
+    this.hasAssumedEnds ||= assumption === 'no-end';
     if (name !== 'wrong-clocks') this.faultCount++;
     if (name !== 'exit') this.#activeCount++;
     if (scope === 'crash') this.crashes.push(fault);
@@ -193,7 +194,7 @@ export class Disturbances {
   find(path: DeliveryPath, query: Query): Disturbance | undefined {
     const shown = this.#findNearest(path, query, undefined);
     if (shown !== undefined) return shown;
-    const endless = this.#hasAssumedEnds ? this.#findNearest(path, query, 'no-end') : undefined;
+    const endless = this.hasAssumedEnds ? this.#findNearest(path, query, 'no-end') : undefined;
     return endless ?? (query.effects & (this.#unlogged?.effects ?? 0) ? this.#unlogged : undefined);
   }
 

@@ -5,7 +5,7 @@
  */
 import { allowsMissedMessages, type NodeId } from '../../../contract/index.ts';
 import { isDoubtful } from '../doubt/doubts.ts';
-import type { HistoryPosition } from '../events.ts';
+import type { Assumption, HistoryPosition } from '../events.ts';
 import { dueUsOf, isOverdue } from '../expected/deadlines.ts';
 import { brokenSubscriptions, endedInFlight } from '../expected/expected.ts';
 import type { Facts, Miss } from '../facts.ts';
@@ -279,8 +279,15 @@ export function handlerErrorsOf({ id }: MessageRecord, client: NodeId | undefine
 export function findInTime(path: DeliveryPath, facts: Facts, query: Query): Disturbance | undefined {
   const { sentUs, declaredLostSeq } = path.message;
   const beforeSeq = Math.min(query.beforeSeq ?? never, declaredLostSeq);
-  const isTooLate = (endUs: number | undefined) => isOverdue(path, { startUs: sentUs, endUs, assumes: [] }, facts);
-  return facts.disturbances.find(path, { ...query, beforeSeq, isTooLate });
+  const find = (assumes: readonly Assumption[]) => {
+    const isTooLate = (endUs: number | undefined) => isOverdue(path, { startUs: sentUs, endUs, assumes }, facts);
+    return facts.disturbances.find(path, { ...query, beforeSeq, isTooLate });
+  };
+  const found = find([]);
+  if (found !== undefined || !facts.disturbances.hasAssumedEnds) return found;
+  // A fault without an end may have kept the message from becoming overdue.
+  const later = find(['no-end']);
+  return later === undefined ? undefined : { ...later, assumption: 'no-end' };
 }
 
 function findBeforeSkip(miss: Miss, facts: Facts, query: Query): Disturbance | undefined {
