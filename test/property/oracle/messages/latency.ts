@@ -32,7 +32,8 @@ function hasMissedRecovery(view: View, route: Route, until: Position): boolean {
   const { message } = route;
   const start = message.isAcknowledged && message.abandonedSeq === end.seq ? message : message.commit;
   if (!isOverdue(view, wholeRouteOf(view, route), until.atUs, start.atUs)) return false;
-  return exemptionsOfMiss(view, { ...route, skip: until }).every(({ reason }) => reason === 'retention');
+  // The expiry of a message does not excuse the wait before it.
+  return exemptionsOfMiss(view, { ...route, message: { ...message, exemptNodes: [] }, skip: until }).length === 0;
 }
 
 /** Whether the receiver has just got another message of the same backlog. One finding may then stand for both. */
