@@ -63,7 +63,8 @@ const advice = {
   },
   'left-late': {
     why: 'it may have been lost before the client left',
-    remedy: `${logOutcomes}, give each line a \`time\`, and use --set deadlines.delivery`,
+    remedy:
+      'log `acknowledged` and times, if the log lacks them, and state how long a delivery may take, with --set deadlines.delivery',
   },
   'no-broadcast': {
     why: 'no line shows that anyone sent it',
@@ -103,16 +104,16 @@ export interface LogFacts {
   readonly doubts: readonly Doubt[];
   /** `echoes` means that every delivery may be only the sender's local echo of its own message. */
   readonly deliveries: 'none' | 'echoes' | 'some';
-  readonly rejections: { readonly found: number; readonly allowed: number };
+  readonly rejections: { readonly found: number; readonly sent: number; readonly allowed: number };
 }
 
 export function judgeLog({ findings, doubts, deliveries, rejections }: LogFacts): Judgement {
   if (deliveries === 'none') return merge({ findings, questions: [nothingDelivered] });
   if (deliveries === 'echoes') return merge({ findings, questions: [onlyEchoes] });
-  const { found, allowed } = rejections;
+  const { found, sent, allowed } = rejections;
   const tooManyRejections = unmet(
     `the service rejected ${found} messages, and at most ${allowed} may be rejected`,
-    'find out why; to allow more, use --set workload.rejected=50%',
+    `find out why; to allow that many, use --set workload.rejected=${Math.ceil((100 * found) / sent)}%`,
   );
   return merge({ findings, questions: [...doubts.map(questionOf), ...(found > allowed ? [tooManyRejections] : [])] });
 }

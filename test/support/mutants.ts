@@ -154,7 +154,7 @@ export const aims: Readonly<Record<string, Aim>> = {
       // A leader's disk stalls, then it is cut off and deposed; of the others one has a slow disk, too.
       `faults=[${afterLed('50ms..300ms', 'disk-stall: it, for: 400ms..1s')}, ${afterLed('100ms..400ms', 'partition: { between: [it, replicas] }, for: 200ms..400ms')}, ${afterLed('0ms..5ms', 'disk-stall: replica, for: 300ms..800ms')}]`,
     ],
-    by: 'all-or-nothing',
+    by: 'persisted',
     within: rare,
   },
   'raft-chat epoch-before-history': { ...staleCandidate, by: 'persisted' },
@@ -260,7 +260,7 @@ export const aims: Readonly<Record<string, Aim>> = {
     within: rare,
     ...without('failReadPpm'),
   },
-  'raft-chat snapshot-without-directory-sync': { in: 'small-log', by: 'all-or-nothing' },
+  'raft-chat snapshot-without-directory-sync': { in: 'small-log', by: 'persisted' },
   'raft-chat nonce-from-wall-clock': {
     in: 'wall-clocks',
     set: [

@@ -26,7 +26,7 @@ import { handlerErrorsOf } from './exempt/table.ts';
 import { changeMembership, receiverOf, restartClient } from './expected/memberships.ts';
 import type { ReadGaps } from './expected/reads.ts';
 import { withdrawCommits } from './expected/uniformity.ts';
-import type { Facts } from './facts.ts';
+import type { Facts, Miss } from './facts.ts';
 import { type FaultPeriod, faultPeriodsOf } from './fault-periods.ts';
 import type { MessageFindings, Pending, Persistence } from './findings.ts';
 import { HistoryLosses } from './history-losses.ts';
@@ -40,11 +40,13 @@ import { MessageStore } from './message-store.ts';
 import { OrderCheck } from './order.ts';
 import { OutageMeter } from './outages.ts';
 import { checkPendingEntries } from './pending-entries.ts';
-import { PercentileCheck } from './percentiles.ts';
+import { type Delivery, PercentileCheck } from './percentiles.ts';
 import { PersistenceEvidence } from './persistence.ts';
 import { ReadCheck } from './read-check.ts';
+import type { Exemption } from './reasons.ts';
 import {
   commit,
+  isUnacknowledged,
   type MessageCheckerOptions,
   type MessageRecord,
   never,
@@ -287,13 +289,18 @@ export class MessageChecker {
     onExempted?: LossAccounts['onExempted'],
   ): MessageFindings {
     const anomalies = new Anomalies(this.#anomalies);
-    const ledger = this.#account(isFinished ? 'finished' : 'unfinished', anomalies, onExempted).close(this.#pairCount);
+    const endedWaits: Delivery[] = [];
+    const stage = isFinished ? 'finished' : 'unfinished';
+    const ledger = this.#account(stage, anomalies, (miss, exemption) => {
+      if (this.#percentiles !== undefined) endedWaits.push(...this.#endedWaitOf(miss, exemption));
+      onExempted?.(miss, exemption);
+    }).close(this.#pairCount);
     this.#declaredLosses.addRepaired(anomalies);
     assert(ledger.findings === 0 || anomalies.hasViolation, 'each finding of the ledger is reported');
     if (isClean(ledger)) assert(!this.#hasFailedProbe, 'the ledger shows the probe that a stuck receiver lacks');
     for (const { kind, messageId } of otherFindings)
       if (kind && messageId) anomalies.withdrawExemptions(kind, messageId);
-    const percentiles = this.#percentiles?.check(anomalies);
+    const percentiles = this.#percentiles?.check(anomalies, endedWaits);
     const messages = [...this.#store.messages.values()];
     const timeOf = (seq: number | undefined) => (seq === undefined ? this.#nowUs : (this.#options.timeOf(seq) ?? 0));
     return {
@@ -319,6 +326,16 @@ export class MessageChecker {
   /** Returns the messages that a read is missing, without recording the read. */
   gapsOf(read: EventOf<'read'>): ReadGaps {
     return this.#reads.gapsOf(read);
+  }
+
+  /** How long the receiver had waited for an accepted message when it left, or when the history ended. */
+  #endedWaitOf({ message, receivers: [receiver] }: Miss, { reason, fromSeq: seq }: Exemption): readonly Delivery[] {
+    const hasLeft = reason === 'absent' && seq !== undefined;
+    const endUs = hasLeft ? this.#options.timeOf(seq) : this.#nowUs;
+    const { sentUs, isProbe } = message;
+    if (!(hasLeft || reason === 'unfinished') || isProbe || isUnacknowledged(message)) return [];
+    if (receiver === undefined || endUs === undefined || sentUs === undefined) return [];
+    return [{ message, node: receiver.node, seq, latencyUs: endUs - sentUs }];
   }
 
   #account(stage: LossAccounts['stage'], anomalies: Anomalies, onExempted?: LossAccounts['onExempted']): LedgerBuilder {

@@ -1,6 +1,7 @@
 /**
- * Checks deadlines such as `p99: 500ms`. Each delivery that has a latency counts, and no fault excuses one. A message
- * that never arrives has no latency, and is left to the other checks. A percentile is the nearest rank: `p99` holds if
+ * Checks deadlines such as `p99: 500ms`. Each delivery that has a latency counts, and no fault excuses one. So does a
+ * wait beyond a limit that ends with a leave or with the history. A lost message is left to the other checks.
+ * A percentile is the nearest rank: `p99` holds if
  * at least 99% of the deliveries take no longer than the limit.
  */
 import { defined } from '../../base/assert.ts';
@@ -10,10 +11,11 @@ import type { Anomalies } from './anomalies.ts';
 import type { PercentileResult } from './findings.ts';
 import { type MessageRecord, nameOfMessage } from './records.ts';
 
-interface Delivery {
+export interface Delivery {
   readonly message: MessageRecord;
   readonly node: NodeId;
-  readonly seq: number;
+  /** Undefined at the end of the history. */
+  readonly seq: number | undefined;
   readonly latencyUs: number;
 }
 
@@ -36,25 +38,34 @@ export class PercentileCheck {
     this.#count++;
     if (latencyUs <= this.#shortestLimitUs) return;
     this.#slowUs.push(latencyUs);
-    if (latencyUs > (this.#slowest?.latencyUs ?? 0)) this.#slowest = { message, node, seq, latencyUs };
+    this.#slowest = slowerOf(this.#slowest, { message, node, seq, latencyUs });
   }
 
   /**
    * Judges the deliveries so far. All missed percentiles make one anomaly, which is about the slowest delivery. Without
    * a delivery nothing is checked, so there are no results.
    */
-  check(anomalies: Anomalies): readonly PercentileResult[] {
+  check(anomalies: Anomalies, endedWaits: readonly Delivery[]): readonly PercentileResult[] {
     if (this.#count === 0) return [];
-    const sortedUs = Float64Array.from(this.#slowUs).sort();
-    const results = this.#deadlines.map((deadline) => resultOf(deadline, sortedUs, this.#count));
+    const results = this.#deadlines.map((deadline) => {
+      const waitsUs = endedWaits.map(({ latencyUs }) => latencyUs).filter((us) => us > deadline.limitUs);
+      return resultOf(deadline, Float64Array.from(this.#slowUs.concat(waitsUs)).sort(), this.#count + waitsUs.length);
+    });
     const misses = results.flatMap(describeMiss);
     if (misses.length === 0) return results;
-    const { message, node, seq, latencyUs } = defined(this.#slowest, 'the slowest delivery');
+    const { message, node, seq, latencyUs } = defined(
+      endedWaits.reduce(slowerOf, this.#slowest),
+      'the slowest delivery',
+    );
     const waited = `${this.#nameOfNode(node)} waited longest: ${latencyUs / 1_000} ms for ${nameOfMessage(message.id)}`;
     const describe = () => ({ description: misses.join('; '), notes: [waited], nodes: [node] });
     anomalies.add({ check: 'percentile', message, room: message.room.name, seq, describe });
     return results;
   }
+}
+
+function slowerOf(one: Delivery | undefined, other: Delivery): Delivery | undefined {
+  return other.latencyUs > (one?.latencyUs ?? 0) ? other : one;
 }
 
 /** `sortedUs` are the slowest of `count` latencies, with all that exceed the limit. */

@@ -120,7 +120,11 @@ export function checkHistory(recording: Recording, options: CheckOptions): Check
 function rejectionsOf({ messages }: MessageChecker, { rejectedPpm = 100_000 }: CheckOptions): LogFacts['rejections'] {
   const workload = [...messages.values()].filter(({ isProbe }) => !isProbe);
   const found = workload.filter(({ outcome }) => outcome === 'rejected').length;
-  return { found, allowed: Math.max(1, Math.floor((workload.length * rejectedPpm) / 1_000_000)) };
+  return {
+    found,
+    sent: workload.length,
+    allowed: Math.max(1, Math.floor((workload.length * rejectedPpm) / 1_000_000)),
+  };
 }
 
 const gapOfPersistence: SkippedCheck = {
@@ -151,6 +155,7 @@ function settingsOf({ files, options: logged }: Recording, options: CheckOptions
   ];
   // The `room-reachable` lines of an export are there only for the deliveries that have missed its own deadline.
   const loggedRule = (options.latencyMs ?? options.percentiles) === undefined ? logged?.deadline : undefined;
+  const limitsUs = (percentiles ?? []).map(({ limitUs }) => limitUs);
   const deadline = loggedRule ?? (latencyMs === undefined ? 'none' : 'from-send');
   return {
     guarantees: completeGuarantees(mergeGuarantees(logged, options.guarantees)),
@@ -159,7 +164,8 @@ function settingsOf({ files, options: logged }: Recording, options: CheckOptions
     sendersNeedOutcomes: isComplete && files.length === 1,
     deadline,
     checksLatency: deadline !== 'none',
-    latencyLimitUs: Math.round((latencyMs ?? defaultLatencyMs) * 1_000),
+    latencyLimitUs:
+      latencyMs === undefined ? Math.max(defaultLatencyMs * 1_000, ...limitsUs) : Math.round(latencyMs * 1_000),
     percentiles,
     recoveryLimitUs: Math.round(healWithinMs * 1_000),
     isComplete,

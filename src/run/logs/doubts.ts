@@ -113,7 +113,11 @@ export class Doubts {
   #causeOfLeave(miss: Miss, leaveSeq: number): DoubtCause | undefined {
     if (this.#hasArrivedAfterRejoin(miss)) return undefined;
     if (miss.receivers.some(({ isReplaced, leftSeq }) => isReplaced && leftSeq === leaveSeq)) return 'rejoined';
-    return this.#mayBeLostBeforeLeave(miss) ? 'left-late' : undefined;
+    if (!this.#mayBeLostBeforeLeave(miss)) return undefined;
+    const { outcome, orderIndex } = miss.message;
+    return outcome === 'unknown' && orderIndex < 0 && !this.#listsAllFaults
+      ? this.#causeOfLoss(miss.message)
+      : 'left-late';
   }
 
   /** The client was not subscribed when the message was sent. */
@@ -151,13 +155,15 @@ export class Doubts {
   }
 
   /**
-   * A leave excuses only the messages that are in flight. With all faults and times, the checker itself reports a longer
-   * wait. A message that reached nobody needs an acknowledgement and a time, to show that it was in flight.
+   * A leave excuses only the messages that are in flight. A run and its export wait for `heal.within` instead.
+   * A message that reached nobody needs an acknowledgement and a time, to show that it was in flight.
    */
   #mayBeLostBeforeLeave(miss: Miss): boolean {
     const { message, receivers } = miss;
-    if (this.#listsAllFaults && this.#recording.hasClock) return false;
-    if (receivers.some((receiver) => this.#ends.isDueByLeave(message, receiver))) return true;
+    const isDue = receivers.some((receiver) => this.#ends.isDueByLeave(message, receiver));
+    if (this.#listsAllFaults && this.#recording.hasClock)
+      return isDue && this.#recording.options?.deadline === undefined;
+    if (isDue) return true;
     const isAccepted = message.outcome === 'acknowledged' && this.#recording.hasClock;
     if (message.orderIndex >= 0 || isAccepted || this.#peers.has(message.sender ?? -1)) return false;
     return !this.#checker.queries.hasFault(miss, { effects: effects.loses, age: 'recent' });

@@ -1,5 +1,6 @@
 /** Translates one line of a recording (a parsed log) to an event of the message checker. */
 import type { HistoryEvent, NodeEvent } from '../../checker/index.ts';
+import { emptyId } from './line.ts';
 import type { Recording } from './recording.ts';
 
 /** The `seq` of events that the log implies, and that happened before its first line. */
@@ -128,7 +129,7 @@ function listChangeOf(recording: Recording, seq: number) {
   const { messages, keptAbove, keptBelow, fromStart, state } = recording.detailsOf<'listed'>(seq);
   const entries = messages.map((item) => {
     const { message, body, pending = false } = typeof item === 'object' ? item : { message: item };
-    return { message: String(message), content: body, isPending: pending };
+    return { message: message === emptyId ? '' : String(message), content: body, isPending: pending };
   });
   return { entries, keptAbove, keptBelow, isFromStart: fromStart, state: JSON.stringify(state) };
 }

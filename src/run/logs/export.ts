@@ -12,7 +12,7 @@ import {
 import type { NodeId } from '../../contract/index.ts';
 import { printPercentiles } from '../../scenario/deadlines.ts';
 import { formatHistory } from '../../scenario/values/history.ts';
-import type { WrittenLine } from './line.ts';
+import { emptyId, type WrittenLine } from './line.ts';
 
 export interface ExportedRun {
   readonly events: readonly HistoryEvent[];
@@ -185,5 +185,5 @@ function msOf(us: number | undefined): number | undefined {
 
 /** A client may deliver bytes without a message id, but the log format requires a non-empty id. */
 function idAndBodyOf({ message, content }: MessageCopy) {
-  return { message: message || '(empty)', body: content };
+  return { message: message || emptyId, body: content };
 }

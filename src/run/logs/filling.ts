@@ -38,17 +38,25 @@ export function* historyOf(recording: Recording, completeness: LogCompleteness):
   yield* isOneFile ? linesOfOneFile(recording) : linesOfSeveralFiles(recording);
 }
 
+/** Among lines with equal times, the requests come first, and then the faults, which may so explain the other lines. */
 function* linesOfOneFile(recording: Recording): Iterable<HistoryEvent> {
   const endless = endlessFaultsOf(recording);
+  const faultAt = (seq: number) => {
+    const event = eventAt(recording, seq);
+    return event.type === 'fault' && endless.has(seq) ? withAssumedEnd(event) : [event];
+  };
   for (let start = 0, end = 0; start < recording.length; start = end) {
     end = recording.endOfTie(start);
     const isTie = end - start > 1;
-    if (isTie) yield* requestsFirst(recording, earlySendsOf(recording, start, end), start, end);
+    const faults: HistoryEvent[] = [];
+    for (let seq = start; seq < end; seq++) if (recording.kindOf(seq) === 'fault') faults.push(...faultAt(seq));
+    if (isTie)
+      yield* before(start, [...requestsOf(recording, earlySendsOf(recording, start, end), start, end), ...faults]);
+    else yield* faults;
     for (let seq = start; seq < end; seq++) {
       const event = eventAt(recording, seq);
       if (isTie && isRequest(event)) yield* ownExpectation(event);
-      else if (event.type === 'fault' && endless.has(seq)) yield* withAssumedEnd(event);
-      else yield event;
+      else if (event.type !== 'fault') yield event;
     }
   }
 }
@@ -61,7 +69,7 @@ function* linesOfSeveralFiles(recording: Recording): Iterable<HistoryEvent> {
   const last: LineKind[] = ['acknowledged', 'rejected'];
   const reads: LineKind[] = ['read', 'read-failed'];
   const elsewhere = [...first, ...last, ...reads, 'applied'];
-  yield* requestsFirst(recording, sends, 0, recording.length);
+  yield* before(0, requestsOf(recording, sends, 0, recording.length));
   yield* eventsOf(...first);
   const enclosed = new EnclosedMessages(recording, sends);
   for (let seq = 0; seq < recording.length; seq++) {
@@ -79,16 +87,20 @@ function isRequest(event: HistoryEvent): event is EventOf<'sent' | 'edit' | 'del
   return event.type === 'sent' || event.type === 'edit' || event.type === 'delete';
 }
 
-/** Yields the sends, edits and deletions between the two events, with numbers between `start - 1` and `start`. */
-function* requestsFirst(recording: Recording, sends: readonly EarlySend[], start: number, end: number) {
+/** The sends, edits and deletions between the two events. */
+function requestsOf(recording: Recording, sends: readonly EarlySend[], start: number, end: number) {
   const requests = sends.map(({ seq, got, isUnchained }): HistoryEvent => {
     const causes = got.map((message) => recording.messages.textOf(message));
     return Object.assign(eventAt(recording, seq), { causes, isUnchained });
   });
   for (let seq = start; seq < end; seq++)
     if (recording.kindOf(seq) === 'edit' || recording.kindOf(seq) === 'delete') requests.push(eventAt(recording, seq));
-  for (const [nth, request] of requests.entries())
-    yield { ...request, seq: start - 1 + (nth + 1) / (requests.length + 1) };
+  return requests;
+}
+
+/** Gives the events numbers between `start - 1` and `start`. */
+function before(start: number, events: readonly HistoryEvent[]): readonly HistoryEvent[] {
+  return events.map((event, nth) => ({ ...event, seq: start - 1 + (nth + 1) / (events.length + 1) }));
 }
 
 /** The sender's own lines still show whether it was a member when it sent the message. */

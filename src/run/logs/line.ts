@@ -56,6 +56,9 @@ function line<Kind extends string, Shape extends z.ZodRawShape>(kind: Kind, summ
   return z.object({ event: z.literal(kind).describe(summary), ...shape, time });
 }
 
+/** An export writes this for a text without an id, such as an answer that has only begun to stream. */
+export const emptyId = '(empty)';
+
 export const lineSchema = z.discriminatedUnion('event', [
   line('broadcast', 'the node sends a new message', {
     node,

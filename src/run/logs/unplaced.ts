@@ -67,8 +67,8 @@ export function* findTied(
   for (const { node, joinedSeq, subscriptions, deliveries, showsList, state } of room.receivers) {
     if (showsList || state !== 'member') continue;
     const startSeqs = needsSubscription ? subscriptions.map(({ startSeq }) => startSeq) : [joinedSeq];
-    for (const seq of startSeqs.filter((each) => each >= 0 && Number.isFinite(each))) {
-      const start = recording.startOfTie(seq);
+    const inLog = startSeqs.filter((seq) => seq >= 0 && Number.isFinite(seq));
+    for (const start of new Set(inLog.map((seq) => recording.startOfTie(seq)))) {
       const tied = room.sentBetween(start - 1, start);
       const message = tied.find((each) => each.sender !== node && isExpected(each) && !deliveries.has(each));
       if (message !== undefined) yield { node, message };

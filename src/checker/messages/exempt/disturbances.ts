@@ -289,15 +289,16 @@ export class Disturbances {
   }
 
   /** Returns the faults that lost packets at the node, or at anything that it talks to, within `heal.within` before `atUs`. */
-  near(node: NodeId, atUs: number): readonly Disturbance[] {
+  near(node: NodeId | undefined, atUs: number): readonly Disturbance[] {
     const isRecent = ({ name, startUs = 0, endUs = never }: Disturbance) => {
       // An exit does not count once the program is back. Otherwise each exit of a crash loop would explain the next.
       const recoveryUs = name === 'exit' ? 0 : this.#options.recoveryLimitUs;
       return startUs <= atUs && atUs < endUs + recoveryUs;
     };
+    const recent = this.faults.filter((fault) => fault.effects & effects.loses && isRecent(fault));
+    if (node === undefined) return recent;
     const hitsPeer = (fault: Disturbance) => fault.node !== undefined && this.contacts.arePeers(fault.node, node);
     const isNear = (fault: Disturbance) => fault.scope !== 'client' || this.hits(fault, node) || hitsPeer(fault);
-    const recent = this.faults.filter((fault) => fault.effects & effects.loses && isRecent(fault));
     return recent.filter((fault) => isNear(fault) && this.#isReached(fault, [node]));
   }
 

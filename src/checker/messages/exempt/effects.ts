@@ -15,8 +15,7 @@ export function effectsOf(fault: EventOf<'fault'>, disturbances: Disturbances): 
   if (name === 'wrong-clocks') return skews;
   if (name === 'command') return loses;
   if (fault.onlyDelays) return delays | stalls;
-  const isExit = name === 'exit' && node !== undefined;
-  if (isExit && !explainsExit(disturbances, { node, isClient: scope === 'client', needs }, atUs)) return 0;
+  if (name === 'exit' && !explainsExit(disturbances, { node, isClient: scope === 'client', needs }, atUs)) return 0;
   const isOfClock = fault.stepUs !== undefined || name.startsWith('clock-');
   return loses | delays | stalls | (scope === 'crash' ? erases : 0) | (isOfClock ? skews : 0);
 }
@@ -24,14 +23,15 @@ export function effectsOf(fault: EventOf<'fault'>, disturbances: Disturbances): 
 /** An exit is as doubtful as the faults that explain it. */
 export function assumptionOf(fault: EventOf<'fault'>, disturbances: Disturbances): Assumption | undefined {
   const { name, scope, node, needs, assumption, atUs = 0 } = fault;
-  if (assumption !== undefined || name !== 'exit' || node === undefined) return assumption;
+  if (assumption !== undefined || name !== 'exit') return assumption;
   const program = { node, isClient: scope === 'client', needs };
   const isGuess = explainsExit(disturbances, program, atUs) && !explainsExit(disturbances, program, atUs, false);
   return isGuess ? 'no-end' : undefined;
 }
 
 export interface ExitingProgram {
-  readonly node: NodeId;
+  /** A log need not name it. */
+  readonly node: NodeId | undefined;
   readonly isClient: boolean;
   /** The servers that a server depends on, including itself. Default: all that it has reached. */
   readonly needs?: readonly NodeId[] | undefined;
@@ -52,7 +52,7 @@ export function explainsExit(
   const faults = disturbances
     .near(node, atUs)
     .filter((fault) => fault.effects & delays && (mayAssume || fault.assumption === undefined));
-  if (isClient) return faults.length > 0 || disturbances.hadHandlerError(node, atUs - handlerReactionUs, atUs);
+  if (isClient) return faults.length > 0 || disturbances.hadHandlerError(node ?? 0, atUs - handlerReactionUs, atUs);
   const isNeeded = (server: NodeId | undefined) => server === undefined || (needs?.includes(server) ?? true);
   return faults.some((fault) => fault.scope !== 'client' && (isNeeded(fault.node) || fault.peers?.some(isNeeded)));
 }

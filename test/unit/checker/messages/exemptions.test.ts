@@ -96,6 +96,7 @@ describe('a fault near a message that is lost at 100 s', () => {
     const exit = fault(99, 101, { name: 'exit', node: 'api' });
     expect(outcome(inMemory, exit, acknowledged(100))).toBe('lost');
     expect(outcome({}, exit, fails(100))).toBe('send-failed');
+    expect(outcome(inMemory, fault(99, 101, { name: 'exit', node: undefined }), acknowledged(100))).toBe('lost');
     expect(outcome(inMemory, fault(90, 91), exit, acknowledged(100))).toBe('passed not-persisted');
   });
 
@@ -186,7 +187,7 @@ describe('a message is overdue', () => {
 
   it('even if the client then leaves', () => {
     const missed = [...acknowledged(100), ...at(101, 'a delivered m')];
-    expect(outcome({}, missed, at(150, 'b left'))).toBe('passed absent');
+    expect(outcome({}, missed, at(150, 'b left'))).toBe('inconclusive absent');
     expect(outcome({}, missed, at(170, 'b left'))).toBe('late');
   });
 
@@ -205,6 +206,57 @@ describe('a message is overdue', () => {
     expect(outcome(queue, job(99), acknowledged(100), fault(200, 201))).toContain('passed');
     expect(outcome(queue, job(140), acknowledged(100), fault(200, 201))).toBe('lost');
   });
+});
+
+describe('a wait that no delivery ends', () => {
+  const p99 = (limitUs: number) => ({ percentiles: [{ percent: 99, limitUs }] });
+  const missed = [...acknowledged(100), ...at(100.1, 'a delivered m')];
+
+  it('misses a percentile once it is over the limit', () => {
+    expect(outcome(p99(500_000), missed, at(101, 'b left'))).toBe('late');
+    expect(outcome(p99(500_000), missed, at(100.2, 'b left'))).toBe('passed absent');
+    expect(outcome({ ...p99(500_000), isUnfinished: true }, missed, at(101, 'c joined'))).toBe('late');
+  });
+
+  it('is in flight for as long as a percentile allows', () => {
+    expect(outcome({ ...p99(30_000_000), isUnfinished: true }, missed, at(110, 'c joined'))).toBe('passed unfinished');
+  });
+
+  it('is a doubt after 5 s, also in a complete log', () => {
+    expect(outcome({}, missed, at(107, 'b left'))).toBe('inconclusive absent');
+  });
+});
+
+it('lets a fault explain a line of the same time, in either order', () => {
+  const [begins, ends] = fault(101, 102);
+  const [skips] = at(101, 'b delivered next');
+  const before = [...start, ...works(99, 'other'), ...acknowledged(100), ...acknowledged(100.5, 'next')];
+  for (const tied of [
+    [begins, skips],
+    [skips, begins],
+  ]) {
+    const recording = new Recording();
+    const lines = [...before, ...at(100.6, 'a delivered m; a delivered next'), ...tied, ends];
+    recording.read(
+      'log.jsonl',
+      lines.map((line) => JSON.stringify(line)),
+    );
+    expect(checkHistory(recording, { ...atMostOnce, isComplete: true }).verdict).toBe('passed');
+  }
+});
+
+it('reads the pending entry of an export that has no text yet', () => {
+  const listed = (seconds: number, node: string, entry: object) => ({
+    event: 'listed',
+    node,
+    messages: ['first', entry],
+    time: seconds * 1000,
+  });
+  const streams = [
+    listed(100.1, 'b', { message: '(empty)', body: '', pending: true }),
+    listed(100.2, 'b', { message: 'm' }),
+  ];
+  expect(outcome({}, acknowledged(100), streams, at(100.3, 'a delivered m'))).toBe('passed');
 });
 
 describe('a fault without an end', () => {
