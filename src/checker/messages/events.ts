@@ -28,6 +28,8 @@ export type HistoryFact =
       readonly causes?: readonly MessageId[] | undefined;
       /** No order is known between this message and the earlier ones of its sender. */
       readonly isUnchained?: boolean | undefined;
+      /** The sender's previous message in the room. Its latest one may be from another file, and so have no order. */
+      readonly previous?: MessageId | undefined;
     } & MessageCopy)
   /**
    * The sender asks to edit or delete its message, once its earlier edits of that message have an outcome. `content` is

@@ -59,7 +59,7 @@ export class MessageStore {
     message.sender = node;
     message.sentSeq = seq;
     message.sentUs = atUs;
-    const previous = room.lastSent.get(node);
+    const previous = event.previous === undefined ? room.lastSent.get(node) : this.messages.get(event.previous);
     room.senders.add(node);
     room.unanswered.add(message);
     room.lastSent.set(node, message);

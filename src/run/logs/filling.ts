@@ -89,9 +89,10 @@ function isRequest(event: HistoryEvent): event is EventOf<'sent' | 'edit' | 'del
 
 /** The sends, edits and deletions between the two events. */
 function requestsOf(recording: Recording, sends: readonly EarlySend[], start: number, end: number) {
-  const requests = sends.map(({ seq, got, isUnchained }): HistoryEvent => {
-    const causes = got.map((message) => recording.messages.textOf(message));
-    return Object.assign(eventAt(recording, seq), { causes, isUnchained });
+  const requests = sends.map(({ seq, got, previous, isUnchained }): HistoryEvent => {
+    const idOf = (message: number) => recording.messages.textOf(message);
+    const past = { causes: got.map(idOf), previous: previous === undefined ? undefined : idOf(previous), isUnchained };
+    return Object.assign(eventAt(recording, seq), past);
   });
   for (let seq = start; seq < end; seq++)
     if (recording.kindOf(seq) === 'edit' || recording.kindOf(seq) === 'delete') requests.push(eventAt(recording, seq));
