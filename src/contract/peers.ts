@@ -5,16 +5,17 @@
  */
 import { type Disk, withPromises } from './disk.ts';
 import { type Observer, observationNames } from './observer.ts';
+import { type PeerRoom, PeerWorld, withOthers } from './peer-world.ts';
 import type { AnyPacket, Host, Process } from './process.ts';
 import type { CommandSpec, Mutant, NodeSpec, Protocol, Tier, Topology } from './protocol.ts';
 import { whenStarted } from './startup.ts';
-import type { Message, MessageId, NodeId, RoomId, RoomSpec } from './values.ts';
+import type { Message, MessageId, NodeId, RoomId } from './values.ts';
 
 /** The environment of a server beside the peers, in one room. */
 export interface TierHost<Packet extends AnyPacket> extends Host<Packet> {
   /** The room that this peer or server runs for. Reports such as `observe.custom` need it. */
   readonly room: RoomId;
-  /** The ids of all peers in the room. Every node gets the same list. */
+  /** The ids of all peers in the room. Every node gets the same frozen list. */
   readonly peers: readonly NodeId[];
   /** The ids of the servers in each of the protocol's `tiers`. */
   readonly tiers: Readonly<Record<string, readonly NodeId[]>>;
@@ -106,6 +107,7 @@ export function defineProtocol<Packet extends AnyPacket>(
   if ('layout' in definition) throw new TypeError('a protocol has either `peer` or `layout`, not both');
   const { peer, commands = {}, mutants, ...declarations } = definition;
   const layout = (topology: Topology) => layoutOfPeers(topology, peer, definition.tiers);
+  layoutsOfPeers.add(layout);
   return {
     ...declarations,
     topologyOptions: [],
@@ -115,6 +117,13 @@ export function defineProtocol<Packet extends AnyPacket>(
     layout,
     ...(mutants && { mutants: mutantsOf(definition) }),
   };
+}
+
+const layoutsOfPeers = new WeakSet<object>();
+
+/** Whether `defineProtocol` has made the protocol's `layout`, which then calls no code of the user. */
+export function hasLayoutOfPeers({ layout, diskReader }: Protocol): boolean {
+  return layoutsOfPeers.has(layout) && diskReader === undefined;
 }
 
 function mutantsOf<Packet extends AnyPacket>({
@@ -145,32 +154,21 @@ function layoutOfPeers<Packet extends AnyPacket>(
   declared: PeerProtocol<Packet>['tiers'] = {},
 ): readonly NodeSpec<Packet>[] {
   const nodes: NodeSpec<Packet>[] = [];
-  const bootPeer = (host: Host<Packet>) => bootNode(host, topology, (roomHost) => startPeer(roomHost, start));
+  const world = new PeerWorld(topology);
+  const bootPeer = (host: Host<Packet>) => bootNode(host, world, (roomHost) => startPeer(roomHost, start));
   for (let number = 1; number <= topology.clients; number++)
     nodes.push({ name: `c${number}`, role: 'client', isPeer: true, boot: bootPeer });
-  for (const [tier, ids] of idsOfTiers(topology)) {
+  for (const [tier, ids] of Object.entries(world.tiers)) {
     const spec = declared[tier];
     if (spec === undefined) throw new TypeError(`there is no tier "${tier}"`);
     if (typeof spec.boot !== 'function') throw new TypeError(`the tier "${tier}" needs a \`boot\` function`);
     const { isReliable = false } = spec;
     const boot = (host: Host<Packet>) =>
-      bootNode(host, topology, (roomHost) => whenStarted(roomHost, spec.boot(roomHost)));
+      bootNode(host, world, (roomHost) => whenStarted(roomHost, spec.boot(roomHost)));
     for (const index of ids.keys())
       nodes.push({ name: `${tier}-${index + 1}`, role: 'server', tier, isReliable, boot });
   }
   return nodes;
-}
-
-function idsOfTiers({ clients, tiers }: Topology): ReadonlyMap<string, readonly NodeId[]> {
-  let lastId = clients;
-  const nextIds = (length: number) => Array.from({ length }, () => ++lastId);
-  const names = Object.keys(tiers).sort();
-  return new Map(names.map((tier) => [tier, nextIds(tiers[tier] ?? 0)]));
-}
-
-/** The servers of tiers are in every room. */
-function isIn({ members }: RoomSpec, node: NodeId, { clients }: Topology): boolean {
-  return node > clients || members.includes(node);
 }
 
 type PeerOrServer<Packet extends AnyPacket> = TierServer<Packet> & Partial<Peer<Packet>>;
@@ -178,13 +176,13 @@ type PeerOrServer<Packet extends AnyPacket> = TierServer<Packet> & Partial<Peer<
 /** A node runs one peer for each of its rooms, or one server for every room. */
 function bootNode<Packet extends AnyPacket>(
   host: Host<Packet>,
-  topology: Topology,
+  world: PeerWorld,
   start: (host: TierHost<Packet>) => PeerOrServer<Packet>,
 ): Process<Packet> {
-  const { rooms, settings } = topology;
+  const { rooms, tiers, settings } = world;
   const onlyRoom = rooms.length === 1 ? rooms[0]?.name : undefined;
   const peersByRoom = new Map<RoomId | undefined, PeerOrServer<Packet>>();
-  const ownRooms = rooms.filter((each) => isIn(each, host.id, topology));
+  const ownRooms = world.roomsOf(host.id);
   const recoveringRooms = new Set(ownRooms);
   for (const room of ownRooms) {
     // The node counts for `model.faulty` until it has recovered in all its rooms.
@@ -192,27 +190,27 @@ function bootNode<Packet extends AnyPacket>(
       recoveringRooms.delete(room);
       if (recoveringRooms.size === 0) host.observe.recoveryEnded();
     };
-    const roomHost = onlyRoom === undefined ? hostForRoom(host, room, rooms, recoveryEnded) : host;
-    const tiers = Object.fromEntries(idsOfTiers(topology));
-    const tierHost = { room: room.name, peers: [...room.members], tiers, settings, ...membersOf(roomHost) };
+    const roomHost = onlyRoom === undefined ? hostForRoom(host, room, rooms.length, recoveryEnded) : host;
+    const tierHost = { room: room.name, peers: room.peers, tiers, settings, ...membersOf(roomHost) };
     peersByRoom.set(room.name, start(tierHost));
   }
+  const onlyPeer = peersByRoom.get(onlyRoom);
   const hasState = [...peersByRoom.values()].some((peer) => 'state' in peer);
   let statesOfRooms: object | undefined;
   const state = () => {
-    if (onlyRoom !== undefined) return peersByRoom.get(onlyRoom)?.state?.();
+    if (onlyRoom !== undefined) return onlyPeer?.state?.();
     statesOfRooms ??= lazyStatesOf(peersByRoom);
     return statesOfRooms;
   };
   const handlesCrashes = [...peersByRoom.values()].some((peer) => typeof peer.crashed === 'function');
   const crashed = (node: NodeId) => {
-    for (const room of rooms) if (isIn(room, node, topology)) peersByRoom.get(room.name)?.crashed?.(node);
+    for (const { name } of world.roomsOf(node)) peersByRoom.get(name)?.crashed?.(node);
   };
   return {
     ...(hasState && { state }),
     ...(handlesCrashes && { crashed }),
     receive: (from, packet: Packet & { readonly room?: RoomId }) =>
-      peersByRoom.get(onlyRoom ?? packet.room)?.receive(from, packet),
+      (onlyRoom === undefined ? peersByRoom.get(packet.room) : onlyPeer)?.receive(from, packet),
     perform(operation) {
       if (operation.kind === 'command') {
         const { name, arguments: values } = operation;
@@ -242,10 +240,9 @@ function lazyStatesOf(peersByRoom: ReadonlyMap<RoomId | undefined, Pick<Peer<Any
 function startPeer<Packet extends AnyPacket>(host: TierHost<Packet>, start: StartPeer<Packet>): Peer<Packet> {
   const { room } = host;
   const unacknowledged = new Set<MessageId>();
-  const started = start({
+  const peerHost: Omit<PeerHost<Packet>, 'others'> = {
     room,
     peers: host.peers,
-    others: host.peers.filter((member) => member !== host.id),
     tiers: host.tiers,
     settings: host.settings,
     deliver(message) {
@@ -253,8 +250,8 @@ function startPeer<Packet extends AnyPacket>(host: TierHost<Packet>, start: Star
       if (unacknowledged.delete(message.id)) host.observe.outcome(room, message.id, 'acknowledged');
     },
     ...membersOf(host),
-  });
-  const peer = whenStarted(host, started, 'peer');
+  };
+  const peer = whenStarted(host, start(withOthers(peerHost)), 'peer');
   return {
     ...(typeof peer.state === 'function' && { state: () => peer.state?.() }),
     ...(typeof peer.crashed === 'function' && { crashed: (node: NodeId) => peer.crashed?.(node) }),
@@ -276,11 +273,10 @@ function membersOf<Packet extends AnyPacket>(host: Host<Packet>): Host<Packet> {
 /** Keeps the packets, timers, files and leaders of one room apart from those of the node's other rooms. */
 function hostForRoom<Packet extends AnyPacket>(
   host: Host<Packet>,
-  spec: RoomSpec,
-  rooms: readonly RoomSpec[],
+  { name: room, number }: PeerRoom,
+  roomCount: number,
   recoveryEnded: () => void,
 ): Host<Packet> {
-  const room = spec.name;
   const prefix = `${room}.`;
   return {
     ...membersOf(host),
@@ -288,7 +284,7 @@ function hostForRoom<Packet extends AnyPacket>(
     setTimer: (name, delayUs, fire) => host.setTimer(prefix + name, delayUs, fire),
     clearTimer: (name) => host.clearTimer(prefix + name),
     disk: diskWithPrefix(host.disk, prefix),
-    observe: { ...observerForRoom(host.observe, rooms.indexOf(spec) + 1, rooms.length), recoveryEnded },
+    observe: { ...observerForRoom(host.observe, number, roomCount), recoveryEnded },
   };
 }
 

@@ -19,7 +19,7 @@ export default defineProtocol<Packet>({
   guarantees: { persisted: false },
 
   peer(host) {
-    const sequencer = Math.min(...host.peers);
+    const [sequencer = host.id] = host.peers;
     const pending = new Map<number, Message>();
     let nextToAssign = 1;
     let nextToDeliver = 1;

@@ -119,12 +119,12 @@ export function buildNodeLayout(
  */
 function withPeers(nodes: Layout['nodes'], clients: readonly NodeId[], { rooms }: Topology): Layout['nodes'] {
   const hasServers = nodes.some(({ role }) => role !== 'client');
-  return nodes.map((node, index) => {
-    const isPeer = node.isPeer ?? !hasServers;
-    if (!isPeer) return node;
-    const number = clients.indexOf(index + 1) + 1;
-    return { ...node, isPeer, rooms: rooms.filter(({ members }) => members.includes(number)).map(({ name }) => name) };
-  });
+  const isPeer = (node: Layout['nodes'][number]) => node.isPeer ?? !hasServers;
+  if (!nodes.some(isPeer)) return nodes;
+  const roomsByNode = nodes.map((): string[] => []);
+  for (const { name, members } of rooms)
+    for (const number of new Set(members)) roomsByNode[(clients[number - 1] ?? 0) - 1]?.push(name);
+  return nodes.map((node, index) => (isPeer(node) ? { ...node, isPeer: true, rooms: roomsByNode[index] ?? [] } : node));
 }
 
 /**
@@ -307,8 +307,12 @@ function requireNode(layout: Layout, name: string, path: readonly (string | numb
 
 /** Calls the system's code to get its nodes, their initial files and their disk readers. */
 function callLayout(system: SystemUnderTest, topology: Topology, timeLimitMs: number, needMachines?: NeededMachines) {
+  // The sandbox starts a thread, which takes a sixth of a short run.
+  const call: typeof callUserCode = system.hasOwnLayout
+    ? (code) => ({ value: code(), contractViolations: [] })
+    : callUserCode;
   try {
-    return callUserCode(() => {
+    return call(() => {
       const layout = system.layout(topology, needMachines);
       const initialFiles = layout.nodes.map((node) => node.initialFiles?.());
       const readers = layout.nodes.map((_, index) => layout.newDiskReader?.(index + 1));

@@ -190,3 +190,19 @@ it.each([
 ])('rejects the leader of an unknown shard (%#)', (scenario, message) => {
   expect(() => simulate({ ...scenario, faults: [{ at: '1ms', pause: { leader: { shard: 3 } } }] })).toThrow(message);
 });
+
+it('gives all peers one list, and each its `others`, also in a copy of the host', () => {
+  const hosts: PeerHost<Data>[] = [];
+  const protocol = defineProtocol<Data>({
+    name: 'idle',
+    peer(host) {
+      hosts[host.id - 1] = host;
+      return { broadcast() {}, receive() {} };
+    },
+  });
+  simulate({ protocol, topology: { clients: 3, rooms: 1 }, workload: { broadcasts: 0 } });
+  expect(new Set(hosts.map(({ peers }) => peers)).size).toBe(1);
+  expect(Object.isFrozen(hosts[0]?.peers)).toBe(true);
+  expect(hosts.map((host) => ({ ...host }).others.join())).toEqual(['2,3', '1,3', '1,2']);
+  expect(hosts[0]?.others).toBe(hosts[0]?.others);
+});

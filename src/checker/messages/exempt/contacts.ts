@@ -9,7 +9,7 @@ import type { EventOf } from '../events.ts';
 
 export class Contacts {
   /** The direct contacts of each node. A server lists only other servers, because it may have 100,000 clients. */
-  readonly #peers: (readonly NodeId[] | undefined)[] = [];
+  readonly #peers: (NodeId[] | undefined)[] = [];
   /** Maps each server to its connected component of servers. The servers of a component share one set. */
   readonly #groups = new Map<NodeId, ReadonlySet<NodeId>>();
   readonly #machineOf: (node: NodeId) => NodeId;
@@ -20,7 +20,9 @@ export class Contacts {
   }
 
   add({ scope, node, peer }: EventOf<'contact'>): void {
-    this.#peers[node] = [peer].concat(this.#peers[node] ?? []);
+    const peers = this.#peers[node];
+    if (peers === undefined) this.#peers[node] = [peer];
+    else peers.push(peer);
     if (scope === 'client') return;
     const group = new Set([node, peer].flatMap((server) => [...(this.#groups.get(server) ?? [server])]));
     for (const server of group) this.#groups.set(server, group);
