@@ -4,11 +4,18 @@
  */
 
 import { platform } from '../../base/platform/index.ts';
+import { realNowMs } from './time-limit.ts';
 
 const { heap } = platform;
 
-/** A measurement takes 0.25 microseconds, and an event about 10. */
 export const eventsPerMemoryCheck = 4;
+
+/**
+ * Filling memory takes time: a few megabytes in this interval. A measurement at each check took 8% of a long run, so
+ * most checks only read the clock.
+ */
+const intervalMs = 2;
+let nextMeasurementMs = 0;
 
 /** The repetition of a run that was cut off must get as far as that run, although it also records a trace. */
 const shares = { run: 0.65, repetition: 0.8 };
@@ -25,6 +32,9 @@ export class MemoryLimit {
 
   /** Cheap, but also counts garbage, such as that of earlier runs. */
   get mayBeExceeded(): boolean {
+    const nowMs = realNowMs();
+    if (nowMs < nextMeasurementMs) return false;
+    nextMeasurementMs = nowMs + intervalMs;
     return usedShare() > this.#share + garbageShare;
   }
 
