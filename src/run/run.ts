@@ -141,7 +141,7 @@ function resultOf(options: RunOptions, execution: Execution): RunResult {
     sometimes: sometimesCounts,
     unreachedCoveragePoints: coveragePoints.filter((name) => !sometimesCounts.has(name)),
     outsideModel: damage?.exceededBy ?? [],
-    ...latencyAndLoadOf(execution, counts),
+    ...latencyAndLoadOf(execution, counts, options),
     reconnects: { count: reconnectTimes.count, ...reconnectTimes.durationsUs.percentiles },
     skippedChecks: checker.skippedChecks,
     isDrawn: scenario.isDrawn === true,
@@ -277,16 +277,20 @@ function rejectBrokenClient(result: RunResult, execution: Execution, { isFirstSt
 function latencyAndLoadOf(
   { latencies, loads, linkOutages, checker, simulator }: Execution,
   counts: RunResult['counts'],
+  { omitsSeries }: RunOptions,
 ) {
   const endUs = simulator.nowUs;
   const { busiestNode, series: load } = loads.measure(endUs);
-  const ofLinks = linkOutages.periods((id) => simulator.node(id).name);
-  const faults = faultBandsOf([...checker.messages.faultPeriods, ...ofLinks], endUs);
+  const seriesOf = () => {
+    const ofLinks = linkOutages.periods((id) => simulator.node(id).name);
+    const faults = faultBandsOf([...checker.messages.faultPeriods, ...ofLinks], endUs);
+    return { endUs, faults, latency: latencies.series(), load };
+  };
   return {
     latencyUs: latencies.percentiles(counts.percentiles),
     deliveriesByDeadline: latencies.byDeadline,
     busiestNode,
-    series: { endUs, faults, latency: latencies.series(), load },
+    series: omitsSeries ? null : seriesOf(),
   };
 }
 

@@ -364,7 +364,7 @@ export class ProcessHost implements Host<AnyPacket>, Observer, CodeScope, ScopeP
     if (!this.#countReport(name)) return false;
     if (!isValid) return this.#reject(name, [room, position, message]);
     const { log } = this.#parts;
-    if (log.tracer !== undefined) log.trace({ what: 'observe', name, detail: [room, position, message] }, this.id);
+    if (log.reader !== undefined) log.trace({ what: 'observe', name, detail: [room, position, message] }, this.id);
     return true;
   }
 

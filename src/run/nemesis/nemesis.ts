@@ -322,11 +322,15 @@ export class Nemesis {
     // Save this event's name first: injecting a fault causes newer events.
     const name = this.#eventNames?.latest ?? '';
     const recordedName = this.#translate?.(name, this.#eventNames?.latestSeries ?? '') ?? name;
-    const startOf = (rule: number) => this.#periods.get(rule)?.startUs;
-    this.#triggers.onEvent(entry, (rule, nth) => this.#onTriggered({ name, entry }, rule, nth), startOf);
+    if (this.#triggers.awaits(entry)) this.#matchTriggers({ name, entry });
     if (this.#waiting.size === 0) return;
     for (const { rule, nth, delayUs } of this.#waiting.get(recordedName) ?? [])
       this.#onFaultDue({ name, entry }, rule, nth, delayUs);
+  }
+
+  #matchTriggers(trigger: Trigger): void {
+    const startOf = (rule: number) => this.#periods.get(rule)?.startUs;
+    this.#triggers.onEvent(trigger.entry, (rule, nth) => this.#onTriggered(trigger, rule, nth), startOf);
   }
 
   /** Whether a rule of the workload with `after`, and without `until`, has not injected all its faults yet. */
@@ -393,7 +397,9 @@ export class Nemesis {
     if (this.#happens(rule, nth)) this.#onFaultDue(trigger, rule, nth, delayUs);
   }
 
-  #onFaultDue({ name, entry }: Trigger, rule: number, nth: number, delayUs: number, chosen?: ChosenFault): void {
+  #onFaultDue(trigger: Trigger, rule: number, nth: number, delayUs: number, chosen?: ChosenFault): void {
+    // The simulator uses the event's object again.
+    const [name, entry] = [trigger.name, { ...trigger.entry }];
     const { nowUs, runningHost, crashPoints } = this.#simulator;
     const isInHandler = runningHost !== undefined;
     const draw = this.#decisionsOf(rule, nth, chosen);

@@ -83,6 +83,11 @@ export class Triggers {
     return timing.kind !== 'every' || timing.between === undefined || this.#openWindows.has(rule);
   }
 
+  /** Whether any rule waits for an event of this topic. */
+  awaits(entry: TriggerEvent): boolean {
+    return this.#rulesByTopic.size > 0 && Boolean(this.#rulesByTopic.get(topicOfEntry(entry))?.size);
+  }
+
   /**
    * Calls `onTrigger` for each fault rule that this event triggers. `originOf` returns the time from which a rule's
    * relative times count, or undefined if the rule's test has not begun.

@@ -177,16 +177,16 @@ export class NodeControl {
       },
       reportExitReason: (reason: string, frame?: string, origin?: ErrorOrigin) =>
         base.reportExitReason(reason, frame, origin),
-      traceSocket: this.#log.tracer && ((call: SocketCall, peer: NodeId) => this.#log.trace(call, node.id, peer)),
+      traceSocket: this.#log.reader && ((call: SocketCall, peer: NodeId) => this.#log.trace(call, node.id, peer)),
       traceOutput:
-        this.#log.tracer &&
+        this.#log.reader &&
         ((detail: string, name?: string) => this.#log.trace({ what: 'output', name, detail }, node.id)),
       traceChildCrash:
-        this.#log.tracer &&
+        this.#log.reader &&
         ((binary: string, signal: string) =>
           this.#log.trace({ what: 'child-crash', detail: { binary, signal } }, node.id)),
       tracePreemption:
-        this.#log.tracer && ((detail: string) => this.#log.trace({ what: 'preemption', detail }, node.id)),
+        this.#log.reader && ((detail: string) => this.#log.trace({ what: 'preemption', detail }, node.id)),
       exit: ({ restartUs, hasFailed, isRequested }: ProcessExit) => {
         const delayUs = this.#backoff.exited(node.id, this.#services.queue.nowUs, restartUs, hasFailed);
         this.#stopAfter(node, 0, 'exit', { restartUs: delayUs, isRequested });
@@ -304,7 +304,7 @@ export class NodeControl {
       this.#markDownByFault(node);
       const traceLoss = (detail: LostData) => this.#log.trace({ what: 'data-loss', detail }, id);
       assert(node.isOff, 'no process or kernel outlives the power');
-      node.disk.losePower(model, loses, this.#log.tracer && traceLoss);
+      node.disk.losePower(model, loses, this.#log.reader && traceLoss);
       this.#log.observer.lostPower(id);
       this.#services.detector?.onCrash(node);
     }

@@ -15,7 +15,7 @@ import { DigestTag } from '../digest/value-hash.ts';
 import { type EventKind, eventKinds } from '../events.ts';
 import { hashText } from '../random/index.ts';
 import type { EventQueue } from './event-queue.ts';
-import type { Happening, PacketEventKind, Tracer } from './trace.ts';
+import type { Happening, PacketEventKind, TraceEntry, Tracer } from './trace.ts';
 
 const eventsPerBacklogEntry = 10;
 
@@ -40,6 +40,8 @@ export interface RunObserver extends Observations, EnvironmentEvents {
   holdEnded(): void;
 }
 
+type WatchedEntry = Record<'what' | 'name' | 'detail' | 'diskArguments' | 'node' | 'other' | 'atUs', unknown>;
+
 export class EventLog {
   /** The number of the current event, which is also the count of events so far. */
   event = 0;
@@ -52,6 +54,11 @@ export class EventLog {
   readonly observer: RunObserver;
   readonly digest: RunDigest;
   tracer: Tracer | undefined;
+  /** Gets each entry without its rarer fields. The object is used again, so the watcher must copy what it keeps. */
+  watcher: ((entry: TraceEntry) => void) | undefined;
+  /** A watcher may inject a fault, which has entries of its own. So there is an object for each depth of such calls. */
+  readonly #watchedEntries: WatchedEntry[] = [];
+  #watchDepth = 0;
   readonly counters = new FaultCounters(() => this.event);
   readonly #queue: EventQueue;
 
@@ -103,6 +110,11 @@ export class EventLog {
     this.digest.addEvent(this.#queue.nowUs, kind.number, node, other, contentHash);
   }
 
+  /** Undefined if nobody reads the entries. */
+  get reader(): object | undefined {
+    return this.tracer ?? this.watcher;
+  }
+
   dropFinishedTracer(): void {
     if (this.event > (this.tracer?.lastEvent ?? this.event)) this.tracer = undefined;
   }
@@ -110,11 +122,29 @@ export class EventLog {
   /** Adds an entry to the trace within the current event. */
   trace(happening: Happening, node: NodeId, other: NodeId = 0, cause = this.event): void {
     this.tracer?.record({ event: this.event, cause, atUs: this.#queue.nowUs, node, other, ...happening });
+    if (this.watcher === undefined) return;
+    const { what, name, detail } = happening;
+    this.#watch(what, name, detail, node, other, what === 'disk' ? happening.diskArguments : undefined);
   }
 
   /** Like `trace`, for the hot path. */
   tracePacket(what: PacketEventKind, node: NodeId, other: NodeId, detail: AnyPacket, cause = this.event): void {
     this.tracer?.record({ event: this.event, cause, atUs: this.#queue.nowUs, node, other, what, detail });
+    if (this.watcher !== undefined) this.#watch(what, undefined, detail, node, other, undefined);
+  }
+
+  #watch(what: string, name: unknown, detail: unknown, node: NodeId, other: NodeId, diskArguments: unknown): void {
+    this.#watchedEntries[this.#watchDepth] ??= { what, name, detail, diskArguments, node, other, atUs: 0 };
+    const entry = this.#watchedEntries[this.#watchDepth++] as WatchedEntry;
+    entry.what = what;
+    entry.name = name;
+    entry.detail = detail;
+    entry.diskArguments = diskArguments;
+    entry.node = node;
+    entry.other = other;
+    entry.atUs = this.#queue.nowUs;
+    this.watcher?.(entry as TraceEntry);
+    this.#watchDepth--;
   }
 
   recordContractViolation(node: NodeId, violation: ContractViolation): void {

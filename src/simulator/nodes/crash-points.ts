@@ -39,6 +39,13 @@ export class CrashPoints {
   readonly #queue: EventQueue;
   readonly #log: EventLog;
   #watcher: ((point: CrashPoint) => void) | undefined;
+  /** The watcher gets this object for each crash point. */
+  readonly #point: { -readonly [Key in keyof CrashPoint]: CrashPoint[Key] } = {
+    what: 'crash-point',
+    effect: 'send',
+    node: 0,
+    atUs: 0,
+  };
   readonly #dueFaults: DueFault[] = [];
   /** The fault that has interrupted the handler, and the number of contract violations until then. */
   #crash: { readonly fault: DueFault; readonly violationCount: number } | undefined;
@@ -73,7 +80,11 @@ export class CrashPoints {
     this.#countedEvent = this.#log.event;
     let fault = this.#takeCrashOf(node);
     if (fault === undefined) {
-      this.#watcher?.({ what: 'crash-point', effect, node: node.id, atUs: this.#queue.nowUs });
+      const point = this.#point;
+      point.effect = effect;
+      point.node = node.id;
+      point.atUs = this.#queue.nowUs;
+      this.#watcher?.(point);
       fault = this.#takeCrashOf(node);
     }
     if (fault !== undefined) this.#interrupt(node, fault, { sendCount: this.#sendCount, before: effect });
