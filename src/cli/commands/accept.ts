@@ -30,7 +30,8 @@ export const acceptCommand = defineCommand({
   arguments: [{ syntax: '<files...>', help: 'failure files of bugs that you will not fix now' }],
   options: acceptOptions,
   example: "tutti accept failures/FILE.json --reason 'ticket 123'",
-  details: `Replays each failure, and adds the narrowest line that covers it to \`known\` in its scenario.
+  details: `Adds the narrowest line that covers each failure to \`known\` in its scenario.
+If the system or tutti has changed since the failure was recorded, the failure is replayed first.
 The line has the finding, the fault classes that preceded it, and the programs or tiers that its faults have hit.
 For \`stuck\`, it also says whether some clients were still served.
 Comments in the scenario are kept. A finding that a line of \`known\` covers already gets no new line.
@@ -59,7 +60,7 @@ function acceptFailures(
   const additions = failures.flatMap((failureFile): readonly Addition[] => {
     const { file } = failureFile;
     const scenarioFile = writableScenarioOf(failureFile);
-    terminal.progress(`${file}  replaying`);
+    terminal.progress(`${file}  checking`);
     return entriesToAccept(file, set).map(({ line, findings }) => {
       const entry = { ...line, reason: reason.trim() };
       return { file, scenarioFile, path: realpathSync(scenarioFile), entry, findings };

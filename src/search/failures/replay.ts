@@ -94,7 +94,7 @@ export function replayOptionsOf(
 }
 
 /** A regression test has the hashes of the code with the bug, and lacks most of them. */
-function isUnchanged(failure: Failure, prepared: PreparedScenario): boolean {
+export function isUnchanged(failure: Failure, prepared: PreparedScenario): boolean {
   return failure.expect === undefined && changesSinceRecording(failure, prepared).changed === 'nothing';
 }
 
