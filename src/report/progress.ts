@@ -33,6 +33,7 @@ export class ExplorationProgress {
   #milestone: string | undefined;
   #shrunk: string | undefined;
   #shrinkRuns = 0;
+  #described: string | undefined;
   #ofBase: string | undefined;
   /** The failure files so far. */
   readonly #findings = new Set<string>();
@@ -100,6 +101,11 @@ export class ExplorationProgress {
     this.#shrinkRuns++;
   }
 
+  /** Records that `done` of `total` failed runs have been repeated, to collect their evidence. */
+  setDescribed(done: number, total: number): void {
+    this.#described = `describing: ${formatCount(done)} of ${pluralize(total, 'failed run')} repeated`;
+  }
+
   /** Shows what the base revision is doing, in place of the search. */
   setBase(activity: string): void {
     this.#ofBase = `the base ${activity}`;
@@ -113,10 +119,11 @@ export class ExplorationProgress {
   text(): string {
     const found = this.#findings.size === 0 ? [] : [pluralize(this.#findings.size, 'finding')];
     const elapsedMs = this.#nowMs() - this.#startMs;
-    if (this.#shrunk !== undefined) {
+    const shrinking = this.#shrunk && `shrinking: ${this.#shrunk}, ${pluralize(this.#shrinkRuns, 'run')}`;
+    const afterRuns = this.#described ?? shrinking;
+    if (afterRuns !== undefined) {
       const left = this.#forMs === undefined ? [] : this.#left(elapsedMs);
-      const shrinking = `shrinking: ${this.#shrunk}, ${pluralize(this.#shrinkRuns, 'run')}`;
-      return [shrinking, ...left, 'Ctrl-C skips the rest and prints the report'].join('  ');
+      return [afterRuns, ...left, 'Ctrl-C skips the rest and prints the report'].join('  ');
     }
     if (this.#ofBase !== undefined) return this.#ofBase;
     if (this.#runs === 0 && this.#milestone !== undefined) return this.#milestone;

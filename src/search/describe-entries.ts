@@ -15,6 +15,10 @@ const timeoutFactor = 4;
 /** A protocol's run keeps no trace, but takes only milliseconds. So its entries get this long after an interrupt. */
 const afterInterruptMs = 500;
 
+export interface DescribeListener {
+  onDescribeProgress?(done: number, total: number): void;
+}
+
 /** Entries that share a run. */
 type SharedRun = readonly [OpenEntry, ...OpenEntry[]];
 
@@ -36,13 +40,22 @@ function runsToDescribe({ searches }: SeedLoop): readonly SharedRun[] {
 }
 
 /** If a run does not end before the deadline, its entries keep the reports of the search or of the shrinker. */
-export async function describeEntries(loop: SeedLoop, pool: Pool, deadline: Deadline): Promise<void> {
+export async function describeEntries(
+  loop: SeedLoop,
+  pool: Pool,
+  deadline: Deadline,
+  listener: DescribeListener,
+): Promise<void> {
   const queue = [...runsToDescribe(loop)];
+  const total = queue.length;
+  let done = 0;
   const describe = async (shared: SharedRun, worker: number) => {
+    listener.onDescribeProgress?.(done, total);
     const [{ suite, entry }] = shared;
     const request = { suite, jobIndex: entry.run.job, seed: entry.run.seed, planned: entry.run.planned, deadline };
     const timeoutMs = timeoutFactor * (loop.timeoutMsOf(request) ?? Number.POSITIVE_INFINITY);
     const reply = await pool.run({ kind: 'describe', ...request, timeoutMs, failures: failuresOf(shared) }, worker);
+    listener.onDescribeProgress?.(++done, total);
     if (reply.kind === 'bug') loop.bug = reply;
     if (reply.kind !== 'described') return;
     adopt(loop, shared, reply.failures);

@@ -11,7 +11,7 @@ import { toolVersion } from '../base/installation/version.ts';
 import { itemAt } from '../base/lists.ts';
 import { describeSeed } from '../simulator/random/index.ts';
 import type { Base } from './base-revision.ts';
-import { describeEntries } from './describe-entries.ts';
+import { type DescribeListener, describeEntries } from './describe-entries.ts';
 import type { Failure } from './failures/failure.ts';
 import { fileStemOf } from './failures/file-names.ts';
 import { type Regression, regressionExpectation } from './failures/regressions.ts';
@@ -56,7 +56,7 @@ interface GateListener {
   onTrials?(count: number): void;
 }
 
-interface DescriptionListener {
+interface DescriptionListener extends DescribeListener {
   /** Called with the deadline of the runs that describe the entries. It also applies to the runs that draw them. */
   onDescribing?(deadline: Deadline): void;
 }
@@ -120,7 +120,7 @@ export async function explore(plan: ExplorePlan, given: ExplorationOptions): Pro
     if (!options.onlyCounts) {
       const ofReports = deadline.endingIn(Math.max(0, deadline.leftMs) + overtimeMs(options));
       options.listener.onDescribing?.(ofReports);
-      await describeEntries(loop, pool, ofReports);
+      await describeEntries(loop, pool, ofReports, options.listener);
       await loop.checkDeterminism();
     }
     return {

@@ -36,7 +36,7 @@ const fewElements = 5;
  * it joins, so the other entries get the budget that is left.
  */
 export async function shrinkFailures(loop: SeedLoop, pool: Pool, limits: ShrinkLimits): Promise<void> {
-  const byPlace = groupBy(loop.openEntries, ({ suite, entry }) => `${suite} ${placeOf(entry)}`);
+  const byPlace = groupBy(worthShrinking(loop.openEntries), ({ suite, entry }) => `${suite} ${placeOf(entry)}`);
   const shown = byPlace.map(([first]) => first);
   const others = byPlace.flatMap((group) => group.slice(1));
   const rounds = new Rounds(loop, pool, limits);
@@ -44,6 +44,17 @@ export async function shrinkFailures(loop: SeedLoop, pool: Pool, limits: ShrinkL
     await rounds.run(entries, fewElements);
     await rounds.run(entries, undefined);
   }
+}
+
+/**
+ * A bug that needs no fault also shows after each class of faults, and those entries would all shrink to the same case.
+ * They may be other bugs, which the next search shrinks when the first one is fixed or accepted.
+ */
+function worthShrinking(all: readonly OpenEntry[]): readonly OpenEntry[] {
+  const faultless = all.filter(({ entry }) => entry.faults.length === 0);
+  const isShadowed = ({ suite, entry }: OpenEntry) =>
+    faultless.some((other) => other.suite === suite && isSameKey(other.entry.key, entry.key));
+  return all.filter((open) => faultless.includes(open) || !isShadowed(open));
 }
 
 class Rounds {

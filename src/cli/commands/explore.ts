@@ -179,6 +179,10 @@ function watchProgress(
       progress.addShrinkRun();
       show();
     },
+    onDescribeProgress: (done, total) => {
+      progress.setDescribed(done, total);
+      show();
+    },
     onMilestone: (text) => {
       progress.setMilestone(text);
       show();

@@ -16,6 +16,8 @@ describe('progress', () => {
     expect(progress.text()).toBe(
       'shrinking: 1 of 2 failures done, 40 runs  Ctrl-C skips the rest and prints the report',
     );
+    progress.setDescribed(1, 3);
+    expect(progress.text()).toMatch(/^describing: 1 of 3 failed runs repeated {2}Ctrl-C/);
   });
 
   it('gives each round of a comparison its own bar', () => {
