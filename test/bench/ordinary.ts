@@ -2,38 +2,26 @@
  * `npm run bench ordinary`: the cost of `await` and of `setTimeout`. Each row compares two versions of
  * `uniform-reliable` in random runs with the same seeds, after a round that warms both up.
  */
-import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { loadScenario, simulate } from '../../src/api/index.ts';
+import { asyncSource, plainSource, receiveHead } from './async-source.ts';
 import { cpuUs } from './cpu.ts';
 import { median, type Row } from './table.ts';
 
 const seeds = 100;
 const pairs = 5;
 
-const source = readFileSync('src/protocols/textbook/uniform-reliable.ts', 'utf8').replace(
-  '../../contract/index.ts',
-  'tutti/contract',
-);
-const receive = 'receive(from, { message }) {';
-const withReceive = (text: string) => source.replace(receive, text);
+const withReceive = (text: string) => plainSource.replace(receiveHead, `${receiveHead} ${text}`);
 
 const rows = [
-  {
-    figure: 'async handlers that await once',
-    goal: 1.3,
-    plain: source,
-    ordinary: withReceive(`async ${receive} await 0;`).replace(
-      'broadcast: relay',
-      'broadcast: async (each) => relay(await each)',
-    ),
-  },
+  { figure: 'async handlers that await once', goal: 1.3, plain: plainSource, ordinary: asyncSource },
   {
     figure: 'a setTimeout for each packet',
     goal: undefined,
-    plain: withReceive(`${receive} host.setTimer(from + message.id, 5_000, () => {});`),
-    ordinary: withReceive(`${receive} setTimeout(() => {}, 5);`),
+    plain: withReceive('host.setTimer(from + message.id, 5_000, () => {});'),
+    ordinary: withReceive('setTimeout(() => {}, 5);'),
   },
 ];
 

@@ -88,7 +88,7 @@ export async function runMeasured(command: readonly string[], options: MeasureOp
   const measured = startMeasured(command, options);
   try {
     const [stdout, exitCode] = await Promise.all([text(measured.stdout), measured.exitCode()]);
-    return { exitCode, seconds: measured.cpuSeconds(), output: stdout + (await measured.stderr) };
+    return { exitCode, seconds: measured.cpuSeconds(), stdout, output: stdout + (await measured.stderr) };
   } finally {
     await measured.close();
   }

@@ -1,5 +1,5 @@
 /**
- * `npm run bench`: the cost of an event in one room of ever more members, against a bare loop with as many pending
+ * `npm run bench room`: the cost of an event in one room of ever more members, against a bare loop with as many pending
  * events. The scenario is `raft-100k` with fewer members. The times are those of whole runs, with crashes and losses.
  */
 import { latencyDistribution } from '../../src/simulator/index.ts';

@@ -1,4 +1,5 @@
 /** The paths of the command `tutti`. Searches run in one thread, so that the number of cores does not matter. */
+import { asyncSource } from '../async-source.ts';
 import {
   chaos,
   chatLog,
@@ -6,11 +7,14 @@ import {
   largeRoom,
   logFiles,
   longChat,
+  manyFaults,
+  manyPeers,
   manyRooms,
   manyScenarios,
   programFiles,
   scenarioFiles,
   type Version,
+  withPercentile,
 } from './inputs.ts';
 import { type Invocation, type Path, passAndFail, type Size } from './path.ts';
 
@@ -44,6 +48,10 @@ function onFailure(name: string, size: Size, command: string, exitCode: number):
   return { name, size, exitCode, invocation: (count) => afterFailure(command, count) };
 }
 
+function passing(name: string, size: Size, filesOf: (count: number) => Files, command = 'tutti run'): Path {
+  return { name, size, exitCode: 0, invocation: (count) => ({ files: filesOf(count), command }) };
+}
+
 function withoutInput(name: string, command: string): Path {
   return { name, exitCode: 0, invocation: () => ({ files: {}, command }) };
 }
@@ -52,6 +60,13 @@ const run = [
   ...passAndFail('run/messages', messages, onScenario('tutti run --reporter html,junit,json', longChat)),
   ...passAndFail('run/users', [100, 'users'], onScenario('tutti run', largeRoom)),
   ...passAndFail('run/rooms', [30, 'rooms'], onScenario('tutti run', manyRooms)),
+  passing('run/peers', [2_000, 'peers'], (count) => scenarioFiles(manyPeers(count))),
+  passing('run/faults', [200, 'faults'], (count) => scenarioFiles(manyFaults(count))),
+  passing('run/async', messages, (count) => ({
+    'own.ts': asyncSource,
+    ...scenarioFiles({ protocol: './own.ts', workload: { broadcasts: count, every: '1ms' } }),
+  })),
+  ...passAndFail('run/percentile', messages, onScenario('tutti run', withPercentile)),
   ...passAndFail('run/scenarios', [2, 'files'], onFiles('tutti run scenarios', manyScenarios)),
   ...passAndFail('run/programs', [50, 'messages'], onFiles('tutti run', programFiles)),
 ];
@@ -122,6 +137,14 @@ const checks = [
       command: 'tutti check chat.jsonl',
     }),
   },
+  // A hundred lines share each time.
+  passing(
+    'check/equal-times',
+    lines,
+    (length) =>
+      logFiles(chatLog(length, 'pass', Infinity).map((line) => ({ ...line, time: Math.ceil(line.time / 100) }))),
+    'tutti check chat.jsonl',
+  ),
   {
     name: 'check/machines',
     size: lines,

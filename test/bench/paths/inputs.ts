@@ -47,6 +47,26 @@ export function manyRooms(rooms: number, version: Version) {
   return { ...longChat(300, version), topology: { clients: 6, rooms } };
 }
 
+/** A protocol of peers, one of which orders the messages. */
+export function manyPeers(peers: number) {
+  return { protocol: 'fixed-sequencer', topology: { clients: peers }, workload: { broadcasts: 3 } };
+}
+
+/** A client loses its connection for each second message. */
+export function manyFaults(faults: number) {
+  return {
+    protocol: 'channel-servers',
+    topology: { clients: 6, rooms: 1 },
+    workload: { broadcasts: 2 * faults, every: '50ms' },
+    faults: [{ every: '100ms', disconnect: 'client', for: '10ms..80ms' }],
+  };
+}
+
+/** Each delivery misses the limit of the failing version. */
+export function withPercentile(messages: number, version: Version) {
+  return { ...longChat(messages, 'pass'), deadlines: { delivery: { p50: version === 'pass' ? '5s' : '1us' } } };
+}
+
 /** Each message has its own line in the scenario. */
 export function writtenChat(operations: number) {
   const operationAt = (index: number) => ({

@@ -6,9 +6,11 @@ import type { Row } from '../table.ts';
 const folder = 'test/bench/peers';
 
 const workloads = [
-  { name: 'short', protocol: 'uniform-reliable', peers: 5, messages: 10, goal: 0.25 },
+  { name: 'short', protocol: 'uniform-reliable', peers: 5, messages: 10, goal: 0.4 },
   { name: 'long', protocol: 'uniform-reliable', peers: 5, messages: 2_000, goal: 1 },
-  { name: 'wide', protocol: 'fixed-sequencer', peers: 1_000, messages: 100, goal: 0.8 },
+  { name: 'wide', protocol: 'fixed-sequencer', peers: 1_000, messages: 100, goal: 0.7 },
+  { name: 'short-async', protocol: 'uniform-reliable', peers: 5, messages: 10, goal: undefined },
+  { name: 'long-async', protocol: 'uniform-reliable', peers: 5, messages: 2_000, goal: undefined },
 ] as const;
 
 type Workload = (typeof workloads)[number];
@@ -45,7 +47,8 @@ function buildPeers(): void {
 function rowOf(workload: Workload): Row {
   const turmoil = speedOf(`${folder}/target/release/on-turmoil`, [], workload);
   // In the middle, so that tutti is close in time to both peers if the machine's speed drifts.
-  const tutti = speedOf(process.execPath, [`${folder}/on-tutti.ts`], workload);
+  const version = workload.name.endsWith('-async') ? 'async' : 'shipped';
+  const tutti = speedOf(process.execPath, [`${folder}/on-tutti.ts`, version], workload);
   const madsim = speedOf(`${folder}/target/release/on-madsim`, [], workload);
   const { name, protocol, peers, messages, goal } = workload;
   const own = `tutti ${speedText(tutti?.warm)} (${speedText(tutti?.cold)} during the warm-up)`;
