@@ -50,6 +50,9 @@ const lazyOthers: PropertyDescriptor = {
   get(this: Member) {
     return knownOthers.getOrInsertComputed(this, othersOf);
   },
+  set(this: Member, others: readonly NodeId[]) {
+    knownOthers.set(this, others);
+  },
   enumerable: true,
   configurable: true,
 };

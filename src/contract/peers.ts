@@ -25,7 +25,7 @@ export interface TierHost<Packet extends AnyPacket> extends Host<Packet> {
 
 /** The environment of one peer in one room. */
 export interface PeerHost<Packet extends AnyPacket> extends TierHost<Packet> {
-  /** The ids of the other peers in the room. */
+  /** The ids of the other peers in the room. Each peer that reads it gets a copy, so large rooms need `peers`. */
   readonly others: readonly NodeId[];
   /** Passes a message to the application. A peer's own message counts as acknowledged when that peer delivers it. */
   deliver(message: Message): void;
@@ -121,7 +121,7 @@ export function defineProtocol<Packet extends AnyPacket>(
 
 const layoutsOfPeers = new WeakSet<object>();
 
-/** Whether `defineProtocol` has made the protocol's `layout`, which then calls no code of the user. */
+/** Whether `defineProtocol` has made the protocol's `layout`, which then reads only the user's `tiers`. */
 export function hasLayoutOfPeers({ layout, diskReader }: Protocol): boolean {
   return layoutsOfPeers.has(layout) && diskReader === undefined;
 }

@@ -86,7 +86,7 @@ export interface SystemUnderTest extends Declarations {
   isCrash(check: string): boolean;
   /** The system for one execution, without state from earlier ones. @throws SetupError */
   instantiate(options: InstanceOptions): SystemUnderTest;
-  /** Whether `layout` and the nodes' `initialFiles` are code of tutti, and so need no sandbox. */
+  /** Whether `layout` calls no code of the user, unless the topology has tiers. */
   readonly hasOwnLayout?: boolean;
   /** Each execution calls this once, so the result may hold state of the run. */
   layout(topology: SystemTopology, needMachines?: NeededMachines): SystemLayout;

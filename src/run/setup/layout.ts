@@ -308,9 +308,8 @@ function requireNode(layout: Layout, name: string, path: readonly (string | numb
 /** Calls the system's code to get its nodes, their initial files and their disk readers. */
 function callLayout(system: SystemUnderTest, topology: Topology, timeLimitMs: number, needMachines?: NeededMachines) {
   // The sandbox starts a thread, which takes a sixth of a short run.
-  const call: typeof callUserCode = system.hasOwnLayout
-    ? (code) => ({ value: code(), contractViolations: [] })
-    : callUserCode;
+  const isOwn = system.hasOwnLayout && Object.keys(topology.tiers).length === 0;
+  const call: typeof callUserCode = isOwn ? (code) => ({ value: code(), contractViolations: [] }) : callUserCode;
   try {
     return call(() => {
       const layout = system.layout(topology, needMachines);

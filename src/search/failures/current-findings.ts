@@ -5,16 +5,16 @@ import { knownWaiver, type ScopedFinding } from '../../judge/known.ts';
 import { findRecorded, runCase } from '../../run/index.ts';
 import type { PreparedScenario } from '../load/prepare.ts';
 import { asFound, type Failure } from './failure.ts';
-import { isUnchanged, replayOptionsOf } from './replay.ts';
+import { replayOptionsOf } from './replay.ts';
 
 /** The original run counts too, because a search meets it again, and its faults may hit further programs. */
-function runsOf(failure: Failure): readonly Failure[] {
+export function runsOf(failure: Failure): readonly Failure[] {
   return failure.found === undefined ? [failure] : [failure, asFound(failure)];
 }
 
 /**
- * Returns the finding of the shrunk and of the original run, with the facts that it has now. That takes both runs if the
- * system or tutti has changed. One of them may then miss a bug that still exists.
+ * Repeats the shrunk and the original run, and returns the recorded finding of each, with the facts that it has now. After
+ * a change of the code, one of the runs may miss a bug that still exists.
  *
  * @throws SetupError
  */
@@ -23,7 +23,6 @@ export function currentFindingsOf(
   prepared: PreparedScenario,
   onProgress?: () => void,
 ): readonly ScopedFinding[] {
-  if (isUnchanged(failure, prepared)) return runsOf(failure).map(({ finding }) => finding);
   return runsOf(failure).flatMap((run) => {
     const { result } = runCase(replayOptionsOf(run, prepared, onProgress));
     const recurring = result.findings.filter((finding) => occursIn({ findings: [finding] }, run.finding));

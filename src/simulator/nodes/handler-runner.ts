@@ -19,6 +19,10 @@ import { isSlowed, type SimNode, slowdowns } from './node.ts';
 import type { RunQueue } from './run-queue.ts';
 import type { StateRecorder } from './state-recorder.ts';
 
+/** V8's errors for a change of a frozen object. */
+const changesFrozen = /TypeError: Cannot (?:assign to read only|delete|add) property/;
+const frozenAdvice = '; packets, `host.peers` and `host.tiers` are frozen, so change a copy';
+
 export class HandlerRunner {
   /** The host of the process whose handler runs; undefined between events. */
   runningHost: Host<AnyPacket> | undefined;
@@ -222,7 +226,14 @@ export class HandlerRunner {
     if (node.machine !== undefined) throw thrown;
     if (thrown instanceof HostMisuse || thrown instanceof BannedCall) return;
     if (thrown instanceof SealError) this.recordContractViolation('impure', thrown.message, thrown);
-    else this.recordContractViolation('threw', withPackage(`throws ${describeThrown(thrown)}`, thrown), thrown);
+    else {
+      const description = withPackage(`throws ${describeThrown(thrown)}`, thrown);
+      this.recordContractViolation(
+        'threw',
+        description + (changesFrozen.test(description) ? frozenAdvice : ''),
+        thrown,
+      );
+    }
   }
 
   #reportContractViolations(node: SimNode): void {

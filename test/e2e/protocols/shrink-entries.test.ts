@@ -1,6 +1,6 @@
 /** What a search does with an entry whose bug also occurs without a fault. */
 
-import { readdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, it } from 'vitest';
 import { loadFailure } from '../../../src/api/index.ts';
@@ -56,6 +56,9 @@ it('accepts a failure without a run, until its system changes', async () => {
     return err.includes('receives');
   };
   expect(await hasRun()).toBe(false);
+  writeFileSync(join(folder, '.env'), 'RELAY=on');
+  expect(await hasRun()).toBe(true);
+  rmSync(join(folder, '.env'));
   const source = join(folder, 'flood.ts');
   writeFileSync(source, readFileSync(source, 'utf8').replace("'receives'", "'receives now'"));
   expect(await hasRun()).toBe(true);

@@ -206,3 +206,14 @@ it('gives all peers one list, and each its `others`, also in a copy of the host'
   expect(hosts.map((host) => ({ ...host }).others.join())).toEqual(['2,3', '1,3', '1,2']);
   expect(hosts[0]?.others).toBe(hosts[0]?.others);
 });
+
+it('says how to change the shared list of peers', () => {
+  const protocol = defineProtocol<Data>({
+    name: 'sorts',
+    peer(host) {
+      (host.peers as number[]).reverse();
+      return { broadcast() {}, receive() {} };
+    },
+  });
+  expect(simulate({ protocol }).finding?.description).toContain('are frozen, so change a copy');
+});
