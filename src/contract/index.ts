@@ -59,6 +59,7 @@ export type {
   LinkOutage,
   NodeInfo,
   Observations,
+  PercentileDeadline,
   Property,
   PropertyContext,
   PropertyFactory,

@@ -40,7 +40,7 @@ import { MessageStore } from './message-store.ts';
 import { OrderCheck } from './order.ts';
 import { OutageMeter } from './outages.ts';
 import { checkPendingEntries } from './pending-entries.ts';
-import { type Delivery, PercentileCheck } from './percentiles.ts';
+import { PercentileCheck, type TimedDelivery } from './percentiles.ts';
 import { PersistenceEvidence } from './persistence.ts';
 import { ReadCheck } from './read-check.ts';
 import type { Exemption } from './reasons.ts';
@@ -289,7 +289,7 @@ export class MessageChecker {
     onExempted?: LossAccounts['onExempted'],
   ): MessageFindings {
     const anomalies = new Anomalies(this.#anomalies);
-    const endedWaits: Delivery[] = [];
+    const endedWaits: TimedDelivery[] = [];
     const stage = isFinished ? 'finished' : 'unfinished';
     const ledger = this.#account(stage, anomalies, (miss, exemption) => {
       if (this.#percentiles !== undefined) endedWaits.push(...this.#endedWaitOf(miss, exemption));
@@ -329,7 +329,10 @@ export class MessageChecker {
   }
 
   /** How long the receiver had waited for an accepted message when it left, or when the history ended. */
-  #endedWaitOf({ message, receivers: [receiver] }: Miss, { reason, fromSeq: seq }: Exemption): readonly Delivery[] {
+  #endedWaitOf(
+    { message, receivers: [receiver] }: Miss,
+    { reason, fromSeq: seq }: Exemption,
+  ): readonly TimedDelivery[] {
     const hasLeft = reason === 'absent' && seq !== undefined;
     const endUs = hasLeft ? this.#options.timeOf(seq) : this.#nowUs;
     const { sentUs, isProbe } = message;

@@ -11,7 +11,7 @@ import type { Anomalies } from './anomalies.ts';
 import type { PercentileResult } from './findings.ts';
 import { type MessageRecord, nameOfMessage } from './records.ts';
 
-export interface Delivery {
+export interface TimedDelivery {
   readonly message: MessageRecord;
   readonly node: NodeId;
   /** Undefined at the end of the history. */
@@ -26,7 +26,7 @@ export class PercentileCheck {
   #count = 0;
   /** Only the latencies above the shortest limit, because no other can be the value of a missed percentile. */
   readonly #slowUs: number[] = [];
-  #slowest: Delivery | undefined;
+  #slowest: TimedDelivery | undefined;
 
   constructor(deadlines: readonly PercentileDeadline[], nameOfNode: (node: NodeId) => string) {
     this.#deadlines = deadlines;
@@ -45,7 +45,7 @@ export class PercentileCheck {
    * Judges the deliveries so far. All missed percentiles make one anomaly, which is about the slowest delivery. Without
    * a delivery nothing is checked, so there are no results.
    */
-  check(anomalies: Anomalies, endedWaits: readonly Delivery[]): readonly PercentileResult[] {
+  check(anomalies: Anomalies, endedWaits: readonly TimedDelivery[]): readonly PercentileResult[] {
     if (this.#count === 0) return [];
     const results = this.#deadlines.map((deadline) => {
       const waitsUs = endedWaits.map(({ latencyUs }) => latencyUs).filter((us) => us > deadline.limitUs);
@@ -64,7 +64,7 @@ export class PercentileCheck {
   }
 }
 
-function slowerOf(one: Delivery | undefined, other: Delivery): Delivery | undefined {
+function slowerOf(one: TimedDelivery | undefined, other: TimedDelivery): TimedDelivery | undefined {
   return other.latencyUs > (one?.latencyUs ?? 0) ? other : one;
 }
 

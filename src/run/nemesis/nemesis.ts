@@ -399,7 +399,7 @@ export class Nemesis {
 
   #onFaultDue(trigger: Trigger, rule: number, nth: number, delayUs: number, chosen?: ChosenFault): void {
     // The simulator uses the event's object again.
-    const [name, entry] = [trigger.name, { ...trigger.entry }];
+    const entry = { ...trigger.entry };
     const { nowUs, runningHost, crashPoints } = this.#simulator;
     const isInHandler = runningHost !== undefined;
     const draw = this.#decisionsOf(rule, nth, chosen);
@@ -407,7 +407,7 @@ export class Nemesis {
     const inject = () => {
       if (isDone) return;
       isDone = true;
-      this.#inject(rule, nth, { after: name, delayUs }, this.#injectionOf(draw, entry));
+      this.#inject(rule, nth, { after: trigger.name, delayUs }, this.#injectionOf(draw, entry));
     };
     const endsProcessOf = (node: NodeId) => this.#endsProcessOf(node, rule, this.#injectionOf(draw, entry));
     if (delayUs === 0 && !isInHandler && awaitableKinds.has(entry.what)) inject();

@@ -1,5 +1,5 @@
 /**
- * Matches the events of a run against the triggers of fault rules, and gives events stable names. Both require tracing;
+ * Matches the events of a run against the triggers of fault rules, and gives events stable names. Both watch each event;
  * `needsEvents` says whether a scenario has such rules.
  */
 

@@ -48,7 +48,7 @@ it.each([' ', 'a\nb', 'a\u001b[2J'])('rejects the reason %j', async (reason) => 
 });
 
 it.each<[string, Partial<Failure>]>([
-  ['the finding in this file no longer occurs', withKey('twice')],
+  ['the finding in this file no longer occurs', { ...withKey('twice'), format: 12 }],
   ['is a regression', { expect: 'passed' }],
   ['is not a single line', withKey('a\nprograms: {}')],
   ['is not a single line', withKey('a\u202eb')],
