@@ -1,6 +1,6 @@
 # yaml-language-server: $schema=../../scenario.schema.json
 name: channel-100k
-summary: 100,000 people share a room that loses its channel server and a gateway, and whose database loses power; each message must arrive within 500 ms unless a fault delays it.
+summary: 100,000 people share a room that loses its channel server and a gateway, and whose database loses power; 90% of the deliveries must take at most 500 ms.
 protocol: channel-servers
 large: true
 topology:
@@ -19,8 +19,8 @@ network:
   # Clients have TCP connections, which lose nothing. A ping would repair a loss only after 5 s.
   loss: { gateway-replica: 0.1%, server-server: 0.1% }
   duplicate: 0.1%
-# For the members of the lost gateway, the deadline starts when they have connected to another one.
-deadlines: { delivery: 500ms }
+# A lost packet costs a retry. For the members of the lost gateway, `max` starts when they have connected to another one.
+deadlines: { delivery: { p90: 500ms, max: 1s } }
 workload: { broadcasts: 100, every: 10ms..30ms }
 
 faults:

@@ -1,6 +1,6 @@
 # yaml-language-server: $schema=../../scenario.schema.json
 name: workspace-100k
-summary: 100,000 people talk in 2,000 rooms of 50 to 100,000 members, while a channel server and a gateway crash; each message must arrive within 500 ms unless a fault delays it.
+summary: 100,000 people talk in 2,000 rooms of 50 to 100,000 members, while a channel server and a gateway crash; 90% of the deliveries must take at most 500 ms.
 protocol: channel-servers
 large: true
 topology:
@@ -22,8 +22,8 @@ network:
   duplicate: 0.1%
 # A commit takes about 10 ms, as in a database that replicates to another zone.
 disk: { latency: { min: 300us, p50: 500us, p90: 700us, p99: 1ms, max: 2ms } }
-# For the people on the crashed gateway, the deadline starts when their next ping has connected them again.
-deadlines: { delivery: 500ms }
+# A lost packet costs a retry. For the people on the crashed gateway, `max` starts when a ping has connected them again.
+deadlines: { delivery: { p90: 500ms, max: 1s } }
 # Everybody connects in the first second.
 workload: { from: 1s, broadcasts: 600, every: 1ms..5ms, rooms: even }
 operations:

@@ -61,8 +61,11 @@ it.each(['poll', 'subscribe', 'batch'])('needs no `%s` for each room', (name) =>
   expect(countWith(20)).toBe(countWith(1));
 });
 
+/** A third of the people lose their gateway, so no percentile holds. */
+const threeGateways = ['topology.gateways=3', 'deadlines.delivery=1s'];
+
 describe('the large room, with few members', () => {
-  const small = ['topology.clients=20', 'topology.gateways=3'];
+  const small = ['topology.clients=20', ...threeGateways];
 
   it.each(['plain', 'encoded'])('survives the loss of its channel server and of a gateway (%s packets)', (wire) => {
     expect(runWith('channel-100k', ...small, `network.wire=${wire}`)).toMatchObject({
@@ -93,7 +96,7 @@ describe('the large room, with few members', () => {
 });
 
 describe('the workspace, with few people', () => {
-  const small = ['topology.clients=60', 'topology.gateways=3', 'topology.rooms=40'];
+  const small = ['topology.clients=60', 'topology.rooms=40', ...threeGateways];
 
   it.each(['plain', 'encoded'])('survives the loss of a channel server and of a gateway (%s packets)', (wire) => {
     const result = runWith('workspace-100k', ...small, `network.wire=${wire}`);
