@@ -184,13 +184,14 @@ function bootNode<Packet extends AnyPacket>(
   const peersByRoom = new Map<RoomId | undefined, PeerOrServer<Packet>>();
   const ownRooms = world.roomsOf(host.id);
   const recoveringRooms = new Set(ownRooms);
+  const ofNode = onlyRoom === undefined ? { ...membersOf(host), observe: boundMethodsOf(host.observe) } : host;
   for (const room of ownRooms) {
     // The node counts for `model.faulty` until it has recovered in all its rooms.
     const recoveryEnded = () => {
       recoveringRooms.delete(room);
       if (recoveringRooms.size === 0) host.observe.recoveryEnded();
     };
-    const roomHost = onlyRoom === undefined ? hostForRoom(host, room, rooms.length, recoveryEnded) : host;
+    const roomHost = onlyRoom === undefined ? hostForRoom(ofNode, room, rooms.length, recoveryEnded) : host;
     const tierHost = { room: room.name, peers: room.peers, tiers, settings, ...membersOf(roomHost) };
     peersByRoom.set(room.name, start(tierHost));
   }
@@ -288,11 +289,15 @@ function hostForRoom<Packet extends AnyPacket>(
   };
 }
 
+/** The rooms of a node share these functions. */
+function boundMethodsOf(observe: Observer): Observer {
+  return Object.fromEntries(observationNames.map((name) => [name, observe[name].bind(observe)])) as unknown as Observer;
+}
+
 /** Shard 1 of the n-th room becomes shard n. If a room has further shards, they follow those of all rooms. */
 function observerForRoom(observe: Observer, roomNumber: number, roomCount: number): Observer {
-  const methods = Object.fromEntries(observationNames.map((name) => [name, observe[name].bind(observe)]));
   return {
-    ...(methods as unknown as Observer),
+    ...observe,
     becameLeader: (shard, epoch) => observe.becameLeader((shard - 1) * roomCount + roomNumber, epoch),
   };
 }
