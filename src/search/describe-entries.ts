@@ -44,7 +44,7 @@ export async function describeEntries(
   loop: SeedLoop,
   pool: Pool,
   deadline: Deadline,
-  listener: DescribeListener,
+  { listener, omitsEvidence }: { readonly listener: DescribeListener; readonly omitsEvidence?: boolean },
 ): Promise<void> {
   const queue = [...runsToDescribe(loop)];
   const total = queue.length;
@@ -54,7 +54,8 @@ export async function describeEntries(
     const [{ suite, entry }] = shared;
     const request = { suite, jobIndex: entry.run.job, seed: entry.run.seed, planned: entry.run.planned, deadline };
     const timeoutMs = timeoutFactor * (loop.timeoutMsOf(request) ?? Number.POSITIVE_INFINITY);
-    const reply = await pool.run({ kind: 'describe', ...request, timeoutMs, failures: failuresOf(shared) }, worker);
+    const task = { ...request, timeoutMs, failures: failuresOf(shared), omitsEvidence };
+    const reply = await pool.run({ kind: 'describe', ...task }, worker);
     listener.onDescribeProgress?.(++done, total);
     if (reply.kind === 'bug') loop.bug = reply;
     if (reply.kind !== 'described') return;

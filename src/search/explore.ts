@@ -73,6 +73,8 @@ export interface ExplorationOptions extends PoolOptions, SeedLoopOptions, JobOpt
   readonly isDrawn?: (failure: Failure) => boolean;
   /** The maximum number of runs for shrinking one failure. 0 disables shrinking. */
   readonly shrinkRuns: number;
+  /** The caller prints no block of a finding. */
+  readonly omitsEvidence?: boolean;
   /** Whether the report gets the hashes of the tested code, which a saved report needs. */
   readonly hashesCode?: boolean;
   readonly listener: SeedListener & ShrinkListener & PlanListener & GateListener & DescriptionListener;
@@ -120,7 +122,7 @@ export async function explore(plan: ExplorePlan, given: ExplorationOptions): Pro
     if (!options.onlyCounts) {
       const ofReports = deadline.endingIn(Math.max(0, deadline.leftMs) + overtimeMs(options));
       options.listener.onDescribing?.(ofReports);
-      await describeEntries(loop, pool, ofReports, options.listener);
+      await describeEntries(loop, pool, ofReports, options);
       await loop.checkDeterminism();
     }
     return {

@@ -42,6 +42,7 @@ export async function runVariants(
   const scenarios = variants.map(({ prepared }) => prepared.scenario);
   const options = {
     ...given,
+    omitsEvidence: true,
     workers: Math.min(given.workers, runCountOf(variants)),
     maxHeapMb: scenarios.some(({ large }) => large) ? Number.POSITIVE_INFINITY : undefined,
     // A worker is silent during a handler, and the boot of a million clients is one handler.

@@ -6,7 +6,15 @@
 import { itemAt } from '../../base/lists.ts';
 import { explainFinding } from '../../explain/index.ts';
 import { asUnrepeatable } from '../../explain/missing.ts';
-import { describingRun, type Focus, type RunDetails, type RunOptions, runCase, traceOf } from '../../run/index.ts';
+import {
+  describingRun,
+  type Focus,
+  outcomeOfRepetition,
+  type RunDetails,
+  type RunOptions,
+  runCase,
+  traceOf,
+} from '../../run/index.ts';
 import type { NonDeterminism } from '../../run/non-determinism.ts';
 import type { PreparedScenario } from '../load/prepare.ts';
 import { nonDeterminismOf } from '../load/self-check.ts';
@@ -19,11 +27,15 @@ export interface Description {
   readonly check: { readonly divergence: NonDeterminism | undefined } | undefined;
 }
 
-/** All failures must belong to one run. */
+/**
+ * All failures must belong to one run. With `omitsEvidence`, a run that repeats is only compared, which takes half the
+ * time in a large room.
+ */
 export function describeFailures(
   system: PreparedScenario,
   failures: readonly ExplainedFailure[],
   onProgress?: RunOptions['onProgress'],
+  omitsEvidence = false,
 ): Description {
   const { failure } = itemAt(failures, 0);
   const { digest, cutOffEvent } = failure;
@@ -32,6 +44,8 @@ export function describeFailures(
   const explained = (details: RunDetails | undefined) =>
     details === undefined ? failures : failures.map((each) => withReportFrom(details, each));
   if (digest !== undefined) {
+    if (omitsEvidence && outcomeOfRepetition({ ...options, isolateProcesses: true }, digest) === 'same')
+      return { failures, check: { divergence: undefined } };
     const { details, check } = repeat(options, digest, focuses);
     const hasDiffered = details === undefined && check !== undefined;
     if (!hasDiffered) return { failures: explained(details), check };

@@ -54,6 +54,7 @@ interface DescribeTask extends RunRequest {
   readonly kind: 'describe';
   /** All of one run. */
   readonly failures: readonly ExplainedFailure[];
+  readonly omitsEvidence?: boolean | undefined;
 }
 
 export type SeedTask = RunTask | SelfCheckTask | DescribeTask;
@@ -105,7 +106,8 @@ export function runSeedTask(task: SeedTask, suite: LoadedSuite, hooks: TaskHooks
   const reply = unlessAborted(() => {
     if (task.kind === 'self-check') return selfCheck(task, suite, limit);
     if (task.kind === 'run') return run(task, suite, hooks, limit);
-    return { kind: 'described', ...describeFailures(suite.prepared, task.failures, limit.onProgress) } as const;
+    const description = describeFailures(suite.prepared, task.failures, limit.onProgress, task.omitsEvidence);
+    return { kind: 'described', ...description } as const;
   });
   const { reached } = limit;
   if (reply === undefined)
