@@ -5,7 +5,6 @@ import { describe, expect, it } from 'vitest';
 import { reportText, simulate } from '../../../src/api/index.ts';
 import { countersOf } from '../../../src/search/totals/of-run.ts';
 import { outcomeOf } from '../../support/fixture-chat.ts';
-import { causesOf } from '../../support/results.ts';
 import { temporaryFolder } from '../../support/temporary-folder.ts';
 
 const program = (path: string) => ({ run: resolve(`scenarios/${path}.mjs`) });
@@ -92,9 +91,10 @@ describe('after the crash of a server', () => {
     expect(reportText(run)).toMatch(/events waiting for accounts( +\d+){5}\n +clients subscribed, of 50( +\d+){5}\n/);
   });
 
-  it('virtual users that return too slowly miss the deadline, but are not overloaded for good', () => {
+  it('virtual users that return slowly are not overdue while the backlog drains', () => {
     const run = crash('storm-ends', 'heal.within=4s', 'workload.broadcasts=2');
-    expect(causesOf(run.findings).map(({ check }) => check)).toEqual(['overdue']);
+    expect(outcomeOf(run)).toBe('passed');
+    expect(run.latencyUs.max).toBeGreaterThan(4e6);
     expect(run.counts.ledger.undecided).toBe(0);
   });
 
