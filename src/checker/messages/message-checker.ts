@@ -26,7 +26,7 @@ import { handlerErrorsOf } from './exempt/table.ts';
 import { changeMembership, receiverOf, restartClient } from './expected/memberships.ts';
 import type { ReadGaps } from './expected/reads.ts';
 import { withdrawCommits } from './expected/uniformity.ts';
-import type { Facts, Miss } from './facts.ts';
+import type { Facts } from './facts.ts';
 import { type FaultPeriod, faultPeriodsOf } from './fault-periods.ts';
 import type { MessageFindings, Pending, Persistence } from './findings.ts';
 import { HistoryLosses } from './history-losses.ts';
@@ -40,13 +40,11 @@ import { MessageStore } from './message-store.ts';
 import { OrderCheck } from './order.ts';
 import { OutageMeter } from './outages.ts';
 import { checkPendingEntries } from './pending-entries.ts';
-import { PercentileCheck, type TimedDelivery } from './percentiles.ts';
+import { endedWaitOf, PercentileCheck, type TimedDelivery } from './percentiles.ts';
 import { PersistenceEvidence } from './persistence.ts';
 import { ReadCheck } from './read-check.ts';
-import type { Exemption } from './reasons.ts';
 import {
   commit,
-  isUnacknowledged,
   type MessageCheckerOptions,
   type MessageRecord,
   never,
@@ -290,9 +288,10 @@ export class MessageChecker {
   ): MessageFindings {
     const anomalies = new Anomalies(this.#anomalies);
     const endedWaits: TimedDelivery[] = [];
+    const timeOfEnd = (seq: number | undefined) => (seq === undefined ? this.#nowUs : this.#options.timeOf(seq));
     const stage = isFinished ? 'finished' : 'unfinished';
     const ledger = this.#account(stage, anomalies, (miss, exemption) => {
-      if (this.#percentiles !== undefined) endedWaits.push(...this.#endedWaitOf(miss, exemption));
+      if (this.#percentiles !== undefined) endedWaits.push(...endedWaitOf(miss, exemption, timeOfEnd));
       onExempted?.(miss, exemption);
     }).close(this.#pairCount);
     this.#declaredLosses.addRepaired(anomalies);
@@ -302,7 +301,7 @@ export class MessageChecker {
       if (kind && messageId) anomalies.withdrawExemptions(kind, messageId);
     const percentiles = this.#percentiles?.check(anomalies, endedWaits);
     const messages = [...this.#store.messages.values()];
-    const timeOf = (seq: number | undefined) => (seq === undefined ? this.#nowUs : (this.#options.timeOf(seq) ?? 0));
+    const timeOf = (seq: number | undefined) => timeOfEnd(seq) ?? 0;
     return {
       violations: () => anomalies.violations(timeOf),
       sightings: () => anomalies.sightings(timeOf),
@@ -326,19 +325,6 @@ export class MessageChecker {
   /** Returns the messages that a read is missing, without recording the read. */
   gapsOf(read: EventOf<'read'>): ReadGaps {
     return this.#reads.gapsOf(read);
-  }
-
-  /** How long the receiver had waited for an accepted message when it left, or when the history ended. */
-  #endedWaitOf(
-    { message, receivers: [receiver] }: Miss,
-    { reason, fromSeq: seq }: Exemption,
-  ): readonly TimedDelivery[] {
-    const hasLeft = reason === 'absent' && seq !== undefined;
-    const endUs = hasLeft ? this.#options.timeOf(seq) : this.#nowUs;
-    const { sentUs, isProbe } = message;
-    if (!(hasLeft || reason === 'unfinished') || isProbe || isUnacknowledged(message)) return [];
-    if (receiver === undefined || endUs === undefined || sentUs === undefined) return [];
-    return [{ message, node: receiver.node, seq, latencyUs: endUs - sentUs }];
   }
 
   #account(stage: LossAccounts['stage'], anomalies: Anomalies, onExempted?: LossAccounts['onExempted']): LedgerBuilder {

@@ -8,8 +8,10 @@ import { defined } from '../../base/assert.ts';
 import type { NodeId } from '../../contract/index.ts';
 import type { PercentileDeadline } from '../../contract/property.ts';
 import type { Anomalies } from './anomalies.ts';
+import type { Miss } from './facts.ts';
 import type { PercentileResult } from './findings.ts';
-import { type MessageRecord, nameOfMessage } from './records.ts';
+import type { Exemption } from './reasons.ts';
+import { isUnacknowledged, type MessageRecord, nameOfMessage } from './records.ts';
 
 export interface TimedDelivery {
   readonly message: MessageRecord;
@@ -62,6 +64,20 @@ export class PercentileCheck {
     anomalies.add({ check: 'percentile', message, room: message.room.name, seq, describe });
     return results;
   }
+}
+
+/** How long the receiver had waited for an accepted message when it left, or when the history ended. */
+export function endedWaitOf(
+  { message, receivers: [receiver] }: Miss,
+  { reason, fromSeq: seq }: Exemption,
+  timeOf: (seq: TimedDelivery['seq']) => number | undefined,
+): readonly TimedDelivery[] {
+  const hasLeft = reason === 'absent' && seq !== undefined;
+  const endUs = timeOf(hasLeft ? seq : undefined);
+  const { sentUs, isProbe } = message;
+  if (!(hasLeft || reason === 'unfinished') || isProbe || isUnacknowledged(message)) return [];
+  if (receiver === undefined || endUs === undefined || sentUs === undefined) return [];
+  return [{ message, node: receiver.node, seq, latencyUs: endUs - sentUs }];
 }
 
 function slowerOf(one: TimedDelivery | undefined, other: TimedDelivery): TimedDelivery | undefined {

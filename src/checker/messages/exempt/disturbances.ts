@@ -54,10 +54,11 @@ export interface Query {
    * How long before the send the disturbance may have ended:
    * - `active`: not at all.
    * - `recent`: up to `heal.within`.
-   * - `unrecovered`: like `recent`, but no message may have shown since that the path works.
+   * - `unrecovered`: like `recent`, but the path must not have recovered since (`hasRecovered`).
+   * - `unproven`: like `unrecovered`, but one later message ends the fault at once.
    * - `ever`: at any time.
    */
-  readonly age: 'active' | 'recent' | 'unrecovered' | 'ever';
+  readonly age: 'active' | 'recent' | 'unrecovered' | 'unproven' | 'ever';
   /** The disturbance must begin before this event, and by this time. */
   readonly beforeSeq?: number | undefined;
   readonly byUs?: number | undefined;
@@ -303,21 +304,32 @@ export class Disturbances {
   }
 
   /**
-   * Whether the path is known to have recovered from the fault before the message was sent:
+   * Whether the path is known to have recovered from the fault before the message was sent. Messages may take different
+   * servers and connections, so a fault of a server or a link counts for at least the latency limit after it ends.
+   */
+  hasRecovered(path: DeliveryPath, fault: Disturbance): boolean {
+    const { scope, peers, endUs = never } = fault;
+    const isOfClientAlone = scope === 'client' && peers === undefined;
+    const mayStillAct = !isOfClientAlone && (path.message.sentUs ?? 0) - endUs < this.#options.latencyLimitUs;
+    return !mayStillAct && this.#hasPassedSince(path, fault);
+  }
+
+  /** Whether the history shows that the traffic of these clients has reached only one server, and no peer. */
+  hasOneServer(path: DeliveryPath): boolean {
+    return this.#clients.peers.size === 0 && this.contacts.serversOf(clientsOf(path))?.length === 1;
+  }
+
+  /**
+   * Whether another message has passed the same way between the fault and this one:
    *
    * 1. The fault ends.
    * 2. c1 sends m1, and c2 gets it.
    * 3. c1 sends m2. If c2 misses m2, the fault cannot explain that.
-   *
-   * Messages may take different routes through the servers, so a server fault still counts for at least the latency
-   * limit after it ends.
    */
-  hasRecovered({ message, receivers }: DeliveryPath, fault: Disturbance): boolean {
-    const { scope, peers, endSeq, endUs = never } = fault;
-    const { sender, sentSeq, sentUs = 0 } = message;
-    const isOfClientAlone = scope === 'client' && peers === undefined;
-    const mayStillAct = !isOfClientAlone && sentUs - endUs < this.#options.latencyLimitUs;
-    if (endSeq > sentSeq || mayStillAct) return false;
+  #hasPassedSince({ message, receivers }: DeliveryPath, fault: Disturbance): boolean {
+    const { scope, endSeq } = fault;
+    const { sender, sentSeq } = message;
+    if (endSeq > sentSeq) return false;
     const isOfReceiver = scope === 'client' && !this.hits(fault, sender);
     const previousOf = ({ room, index, previousOfSender }: MessageRecord) =>
       isOfReceiver ? room.messages[index - 1] : previousOfSender;
@@ -345,6 +357,7 @@ export class Disturbances {
     // An overload ends after the event that reports it.
     if (age === 'ever' || endSeq > sentSeq || (endUs ?? 0) > (path.message.sentUs ?? never)) return true;
     if (age === 'active' || (endUs ?? never) < sentUs - this.#options.recoveryLimitUs) return false;
+    if (age === 'unproven') return !this.#hasPassedSince(path, disturbance);
     return age === 'recent' || !this.hasRecovered(path, disturbance);
   }
 

@@ -48,7 +48,7 @@ const missing: readonly Row<Miss>[] = [
       const where = ({ scope }: Disturbance) => !isReported || scope === 'crash' || scope === 'server';
       return findBeforeSkip(miss, facts, {
         effects: loses,
-        age: 'unrecovered',
+        age: ageOfLoss(miss, facts),
         byUs: dueUsOf(miss.message, facts),
         where,
       });
@@ -64,7 +64,7 @@ const missing: readonly Row<Miss>[] = [
   {
     reason: 'may-miss',
     claim: ({ guarantees }) => guarantees.delivery === 'at-most-once',
-    cause: (miss, facts) => findBeforeSkip(miss, facts, { effects: loses, age: 'unrecovered' }),
+    cause: (miss, facts) => findBeforeSkip(miss, facts, { effects: loses, age: ageOfLoss(miss, facts) }),
   },
   // 1. c2 subscribes. 2. A fault breaks its connection. 3. c1 sends m1. 4. c2 notices, and its subscription ends.
   { reason: 'may-miss', claim: mayMiss, cause: findEndOfSubscription },
@@ -316,6 +316,11 @@ function findLostMemory(miss: Miss, facts: Facts): Disturbance | undefined {
   if (!isCrashStop) return findBeforeSkip(miss, facts, { effects: erases, age: 'active' });
   if (firstReceiver !== undefined || isExpectedByValidity(message, facts)) return undefined;
   return findBeforeSkip(miss, facts, { effects: erases, age: 'active', where: ({ startSeq }) => startSeq > sentSeq });
+}
+
+/** If the only server has had the message, no other route is left on which an earlier fault could still lose it. */
+function ageOfLoss(miss: Miss, { disturbances }: Facts): Query['age'] {
+  return !isUnacknowledged(miss.message) && disturbances.hasOneServer(miss) ? 'unproven' : 'unrecovered';
 }
 
 /** The client may notice the end of its subscription long after the fault, even if other messages have passed since. */

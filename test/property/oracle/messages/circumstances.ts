@@ -166,10 +166,11 @@ export const circumstances: Readonly<Record<string, (scene: Scene) => Events>> =
   holds: (scene) => withHold({ ...scene, events: withHold(scene) }),
 };
 
-/** Each client uses server 9, directly or through 10. Any other link is random. */
+/** Each client uses server 9, directly or through 10. Any other link is random, and some histories have none. */
 export function withContacts(events: Events, choices: Choices): Events {
   const link = (scope: 'client' | 'server', node: number, peer: number) =>
     ({ type: 'contact', scope, node, peer, seq: 0, atUs: 0 }) as const;
+  if (choices.once(3)) return [...[1, 2, 3, 4].map((node) => link('client', node, 9)), ...events];
   const needed = [link('server', 10, 9), ...[1, 2, 3, 4].map((node) => link('client', node, 9 + choices.below(2)))];
   const further = [link('client', 2, 11), link('client', 3, 12), link('server', 11, 12), link('server', 12, 10)];
   return [...needed, ...further.filter(() => choices.once(3)), ...events];

@@ -132,9 +132,10 @@ export function mayLast(
   view: View,
   { message, receivers }: Route,
   { scope, node, peers, until }: Disturbance,
+  hasOtherRoute = true,
 ): boolean {
   const involvesServer = scope !== 'client' || peers !== undefined;
-  if (involvesServer && message.atUs < until.atUs + latencyLimitUs) return true;
+  if (involvesServer && hasOtherRoute && message.atUs < until.atUs + latencyLimitUs) return true;
   const isOfReceiver = scope === 'client' && node !== message.sender;
   const hasProof = (session: Session) =>
     passedBefore(view, message, session).some(
@@ -149,5 +150,7 @@ export function mayLast(
 
 /** The recent faults that can still lose the message. */
 export function lossyFaults(view: View, route: Route): readonly Disturbance[] {
-  return recentFaults(view, route, 'loses').filter((fault) => mayLast(view, route, fault));
+  const hasOneServer = view.contacts.length > 0 && serversOf(view, clientsOn(route)).size === 1;
+  const hasOtherRoute = !(hasOneServer && route.message.isAccepted);
+  return recentFaults(view, route, 'loses').filter((fault) => mayLast(view, route, fault, hasOtherRoute));
 }

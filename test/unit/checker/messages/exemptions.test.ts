@@ -108,6 +108,25 @@ describe('a fault near a message that is lost at 100 s', () => {
   });
 });
 
+describe('a loss 3 s after a restart, once a later message has passed', () => {
+  const isOfDatabase = ({ peer }: Line) => peer === 'db';
+  const verdictOf = (options: CheckOptions, contacts: readonly Line[], lost: readonly Line[]) => {
+    const lines = [...contacts, ...fault(96, 97, { node: 'api' }), ...works(98, 'proof'), ...lost];
+    const { verdict, findings } = checkFiles([lines], { isComplete: true, ...options });
+    return findings.map(({ kind }) => kind).join() || verdict;
+  };
+  const oneServer = start.filter((line) => !isOfDatabase(line));
+
+  it.each([atMostOnce, connected])('is a finding if the only server has acknowledged the message: %j', (options) => {
+    expect(verdictOf(options, oneServer, acknowledged(100))).toBe('lost');
+  });
+
+  it.each([atMostOnce, connected])('is exempt if the message may have taken another route: %j', (options) => {
+    expect(verdictOf(options, start, acknowledged(100))).toBe('passed');
+    expect(verdictOf(options, oneServer, fails(100))).toBe('passed');
+  });
+});
+
 describe('an exit of a server', () => {
   it.each([
     ['of a client', { scope: 'client', node: 'a' }],
