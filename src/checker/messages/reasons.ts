@@ -13,7 +13,7 @@ const reasons = {
   retention: { state: 'not expected', text: 'older than the claimed history, or than the list that the client shows' },
 
   'handler-error': { state: 'tolerated', text: "the client's handler failed for it" },
-  'may-miss': { state: 'tolerated', text: 'the guarantees allow a loss when a path or a connection fails' },
+  'may-miss': { state: 'tolerated', text: 'the guarantees allow a loss during a fault, or when a connection ends' },
   'not-persisted': { state: 'tolerated', text: 'not persisted, and a server restarted' },
   'clock-step': {
     state: 'tolerated',
@@ -24,7 +24,7 @@ const reasons = {
   'outside-model': { state: 'tolerated', text: 'the faults exceeded the fault model' },
   'at-least-once': { state: 'tolerated', text: 'at-least-once allows it' },
   unordered: { state: 'tolerated', text: 'the claimed order allows it' },
-  delayed: { state: 'tolerated', text: 'a fault or a backlog delayed it' },
+  delayed: { state: 'tolerated', text: 'a fault, or the catch-up after one, delayed it' },
 
   unfinished: { state: 'undecided', text: 'still in flight when the history ended' },
   stuck: { state: 'undecided', text: 'the probe messages did not get through' },
