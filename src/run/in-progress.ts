@@ -25,7 +25,6 @@ let watcher: Watcher | undefined;
 export function whileInProgress<Value>(run: RunInProgress, execute: () => Value): Value {
   current = run;
   try {
-    notifyWatcher(run);
     return execute();
   } finally {
     current = undefined;

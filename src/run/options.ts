@@ -89,8 +89,8 @@ export interface RunOptions<Loaded extends System = System> {
    * `IdTranslation`, but also gets the virtual time.
    */
   readonly translateAt?: ((id: string, series: string, nowUs: number) => string) | undefined;
-  /** Leaves out `RunResult.series`, which only a chart needs. */
-  readonly omitsSeries?: boolean;
+  /** If false, the run leaves out `RunResult.series`, which only a chart needs. */
+  readonly keepsSeries?: boolean;
   /** Fills `FinishedRun.sightings`. */
   readonly listsSightings?: boolean;
   /** Called before the first event. */

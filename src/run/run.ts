@@ -277,7 +277,7 @@ function rejectBrokenClient(result: RunResult, execution: Execution, { isFirstSt
 function latencyAndLoadOf(
   { latencies, loads, linkOutages, checker, simulator }: Execution,
   counts: RunResult['counts'],
-  { omitsSeries }: RunOptions,
+  { keepsSeries = true }: RunOptions,
 ) {
   const endUs = simulator.nowUs;
   const { busiestNode, series: load } = loads.measure(endUs);
@@ -290,7 +290,7 @@ function latencyAndLoadOf(
     latencyUs: latencies.percentiles(counts.percentiles),
     deliveriesByDeadline: latencies.byDeadline,
     busiestNode,
-    series: omitsSeries ? null : seriesOf(),
+    series: keepsSeries ? seriesOf() : null,
   };
 }
 

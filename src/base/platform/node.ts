@@ -57,7 +57,7 @@ function runAbortable(callback: () => void, abort: Abort): boolean {
     if (!hasCode(error, code)) throw error;
     return false;
   } finally {
-    Reflect.deleteProperty(globals, slot);
+    delete (globals as Record<symbol, unknown>)[slot];
   }
 }
 

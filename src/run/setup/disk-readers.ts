@@ -1,5 +1,7 @@
 /** Wraps and verifies a protocol's disk readers: the user code that parses a node's durable files for the checker. */
 
+import { defined } from '../../base/assert.ts';
+import { itemAt } from '../../base/lists.ts';
 import type {
   ContractViolation,
   DiskReader,
@@ -9,7 +11,7 @@ import type {
   NodeId,
   RoomId,
 } from '../../contract/index.ts';
-import { callSite, describeThrown, type Simulator } from '../../simulator/index.ts';
+import { callSite, describeThrown, type Simulator, underOneWatchdog } from '../../simulator/index.ts';
 import { callUserCode, type Layout, UserCodeError } from './layout.ts';
 
 /**
@@ -134,14 +136,12 @@ export interface DiskReaderCheckOptions {
 export function checkDiskReaders(options: DiskReaderCheckOptions): boolean {
   let areCorrect = true;
   const { layout, simulator, diskReaders, messages, timeLimitMs } = options;
-  for (const [index, spec] of layout.nodes.entries()) {
-    const id = index + 1;
-    const incremental = diskReaders[id];
-    // Skip a wiped disk, because its reader keeps the answers from before the wipe.
-    if (incremental === undefined || simulator.node(id).disk.isWiped) continue;
+  const check = (id: NodeId) => {
+    const incremental = defined(diskReaders[id], 'a disk reader');
+    const { name } = simulator.node(id);
     const report = (violation: ContractViolation) => {
       areCorrect = false;
-      options.onContractViolation(id, { ...violation, description: `${spec.name} ${violation.description}` });
+      options.onContractViolation(id, { ...violation, description: `${name} ${violation.description}` });
     };
     try {
       const { value, contractViolations } = callUserCode(() => {
@@ -160,7 +160,16 @@ export function checkDiskReaders(options: DiskReaderCheckOptions): boolean {
         description: `has a disk reader that fails at the end of the run: ${error.message}`,
       });
     }
-  }
+  };
+  // Skip a wiped disk, because its reader keeps the answers from before the wipe.
+  const isReadable = (id: NodeId) => diskReaders[id] !== undefined && !simulator.node(id).disk.isWiped;
+  const ids = [...diskReaders.keys()].filter(isReadable);
+  let checked = 0;
+  const checkBatch = (isOver: () => boolean) => {
+    do check(itemAt(ids, checked++));
+    while (checked < ids.length && !isOver());
+  };
+  while (checked < ids.length) underOneWatchdog(checkBatch, timeLimitMs);
   return areCorrect;
 }
 

@@ -149,7 +149,11 @@ function runSeed(task: RunTask, prepared: PreparedScenario, hooks: TaskHooks): E
     task.reportsMilestones && hooks.onMilestoneText ? firstRunReporter(hooks.onMilestoneText) : undefined;
   const given = caseOfRun(prepared, task, hooks);
   const isFirstStart = task.isFirstStart && !hasProfile(prepared);
-  const records = { keepsTrace: task.measuresProfile, describes: isShortRun(task), omitsSeries: !task.keepsSeries };
+  const records = {
+    keepsTrace: task.measuresProfile,
+    describes: isShortRun(task),
+    keepsSeries: task.keepsSeries === true,
+  };
   return explainableRun({ system: prepared, case: given, ...hooks, ...records, isFirstStart, onMilestone });
 }
 

@@ -3,9 +3,9 @@
  * protocol's nodes.
  */
 import type { ContractViolation } from '../../contract/index.ts';
-import { watchBuiltins } from '../sandbox/builtins.ts';
+import { revertUnfinishedWatch, watchBuiltins } from '../sandbox/builtins.ts';
 import { guard, runGuarded } from '../sandbox/guard.ts';
-import { retryOnSpuriousTimeout, runWithTimeLimit } from '../sandbox/time-limit.ts';
+import { retryOnSpuriousTimeout, runWithTimeLimit, shareWatchdog } from '../sandbox/time-limit.ts';
 import { installGlobals } from './globals.ts';
 import { dropJobs, runJobs } from './jobs.ts';
 import { runInScope, running, StaticScope } from './scope.ts';
@@ -27,6 +27,30 @@ export interface UserCodeResult<Value> {
  */
 export function runUserCode<Value>(callback: () => Value, limitMs: number): UserCodeResult<Value> {
   return retryOnSpuriousTimeout(() => runOnce(callback, limitMs));
+}
+
+/**
+ * Runs code of tutti that calls protocol code several times, with one watchdog thread for all those calls. One thread
+ * takes a tenth of a short run.
+ */
+export function underOneWatchdog<Value>(steps: (isOver: () => boolean) => Value, limitMs: number): Value {
+  let value: Value | undefined;
+  try {
+    shareWatchdog((isOver) => {
+      value = steps(isOver);
+    }, limitMs);
+    return value as Value;
+  } catch (error) {
+    cleanUp(revertUnfinishedWatch);
+    throw error;
+  }
+}
+
+/** Aborted code has skipped its `finally` blocks. */
+function cleanUp(undoChanges: () => void): void {
+  undoChanges();
+  running.scope = undefined;
+  dropJobs();
 }
 
 /** Runs the code and its jobs. It gets the same time and the same random numbers at each call. */
@@ -56,11 +80,8 @@ function runOnce<Value>(callback: () => Value, limitMs: number): UserCodeResult<
       }
     }, limitMs);
   } finally {
-    // Aborted code has skipped its `finally` blocks.
-    running.scope = undefined;
-    dropJobs();
     // Changes to built-ins are undone but not reported, because packages install polyfills when they load.
-    undoChanges();
+    cleanUp(undoChanges);
   }
   return { ended, value, thrown, contractViolations: guard.contractViolations.splice(0) };
 }

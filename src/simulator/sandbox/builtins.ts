@@ -66,6 +66,13 @@ function listBuiltins(): readonly Builtin[] {
 /** Events by which listeners could change how the program ends. */
 const processEvents = ['exit', 'beforeExit', 'uncaughtException', 'unhandledRejection', 'SIGINT', 'SIGTERM'];
 
+let revertLatest: (() => readonly string[]) | undefined;
+
+/** For code that was aborted before it could call the result of `watchBuiltins`. */
+export function revertUnfinishedWatch(): void {
+  revertLatest?.();
+}
+
 /** Takes a snapshot. Call the result after the code under test: it reverts all changes and returns their names. */
 export function watchBuiltins(): () => readonly string[] {
   builtins ??= listBuiltins();
@@ -74,7 +81,8 @@ export function watchBuiltins(): () => readonly string[] {
   for (let nth = 0; nth < functions.length; nth++) before[nth] = read(defined(functions[nth], 'the builtin'));
   const restoreProcess = watchProcess?.();
   const enumerable = enumerableKeys(Object.prototype);
-  return () => {
+  revertLatest = () => {
+    revertLatest = undefined;
     const changed: string[] = [];
     let count = 0;
     // Only indices, because iterators and `push` may be among what has changed.
@@ -92,6 +100,7 @@ export function watchBuiltins(): () => readonly string[] {
     }
     return changed.concat(restoreProcess?.() ?? []);
   };
+  return revertLatest;
 }
 
 /** The result works like `watchBuiltins`, for the listeners and the exit code. */

@@ -25,10 +25,18 @@ const minTimeoutFactor = 1.25;
 let timeoutFactor = minTimeoutFactor;
 
 /**
- * A batch reads the clock only once per this many events, because a read takes half as long as an event. If a batch
- * of several events times out, the retry and all later runs read the clock after each event, to find the slow handler.
+ * A batch reads the clock only once per this many events, because a read takes half as long as an event.
  */
-let clockInterval = 64;
+const clockInterval = 64;
+
+/**
+ * Set once several calls have timed out together. To find the slow one, the retry and all later runs share no watchdog,
+ * and read the clock after each event.
+ */
+let isSeekingSlowCall = false;
+
+/** Whether `shareWatchdog` is running. */
+let isShared = false;
 
 /**
  * A batch timed out, but no handler is known to have exceeded its limit. Either the machine was busy and the batch got
@@ -63,7 +71,7 @@ export function retryOnSpuriousTimeout<Value>(callback: () => Value): Value {
       } catch (error) {
         if (!(error instanceof Starved)) throw error;
         if (error.wasBusy) timeoutFactor *= 2;
-        else clockInterval = 1;
+        else isSeekingSlowCall = true;
       }
     }
   } finally {
@@ -81,8 +89,8 @@ export function handlerLimitMs(): number {
 
 /**
  * Runs a batch of handlers. Each may take `ms` milliseconds of CPU time, at least 1. The batch must return as soon as
- * `isOver()` is true. Its errors are rethrown, and the guard is off afterwards. Costs about 50 microseconds. Must not
- * be nested. With `enforcesOwnLimit` there is no timeout: the handlers wait for other threads, and limit those.
+ * `isOver()` is true. Its errors are rethrown, and the guard is off afterwards. The watchdog is a new thread,
+ * which costs 50 to 200 microseconds. Must not be nested. With `enforcesOwnLimit` there is no timeout: the handlers wait for other threads, and limit those.
  *
  * @returns `timed-out` if a handler exceeded its limit and was aborted.
  * @throws Starved if a timeout cannot be attributed to one handler: call this within `retryOnSpuriousTimeout`.
@@ -100,15 +108,41 @@ export function runWithTimeLimit(
   // A timeout would not stand still at a breakpoint.
   const hasTimeout = !enforcesOwnLimit && debugHooks === undefined;
   // One event on another thread, such as a boot, may take seconds.
-  const interval = hasTimeout ? clockInterval : 1;
+  const interval = hasTimeout && !isSeekingSlowCall ? clockInterval : 1;
   const isOver = () => ++events % interval === 0 && realNowMs() >= endMs;
+  if (isShared) {
+    try {
+      batch(isOver);
+      return 'done';
+    } finally {
+      guard.isGuarding = false;
+    }
+  }
   debugHooks?.setTimeLimit(enforcesOwnLimit ? 0 : allowedMs);
   const isDone = runInScript(() => batch(isOver), hasTimeout ? allowedMs * timeoutFactor : longestMs);
   debugHooks?.setTimeLimit(0);
   if (isDone) return 'done';
   const wasBusy = cpuClock.read() - cpuStartMs < allowedMs;
-  if (wasBusy || (events > 0 && clockInterval > 1)) throw new Starved(wasBusy);
+  if (wasBusy || (events > 0 && interval > 1)) throw new Starved(wasBusy);
   return 'timed-out';
+}
+
+/**
+ * Lets the calls of `runWithTimeLimit` within `steps` share one watchdog. A further step may begin until `isOver()` is
+ * true. The steps may be aborted anywhere.
+ *
+ * @throws Starved after a timeout. The retry gives each call its own watchdog, and so blames the right one.
+ */
+export function shareWatchdog(steps: (isOver: () => boolean) => void, ms: number): void {
+  const endMs = realNowMs() + batchMs;
+  const isOver = () => realNowMs() >= endMs;
+  const batch = () => {
+    isShared = true;
+    steps(isOver);
+  };
+  const mayShare = isRetrying && !isSeekingSlowCall && debugHooks === undefined;
+  if (!mayShare) steps(isOver);
+  else if (runWithTimeLimit(batch, ms) === 'timed-out') throw new Starved(false);
 }
 
 /** The longest timeout of a script: 24 days. */
@@ -158,6 +192,7 @@ export function runInterruptible<Value>(callback: () => Value): { readonly value
 }
 
 function endBatch(): void {
+  isShared = false;
   guard.isGuarding = false;
   guard.isRecording = false;
   stopWatchingPromises?.();

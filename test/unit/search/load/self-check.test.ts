@@ -49,6 +49,8 @@ describe('a self-check', () => {
     const first = run(options);
     const starved = vi.spyOn(Simulator.prototype, 'run').mockReturnValueOnce('resources');
     onTestFinished(() => starved.mockRestore());
+    const unstarted = vi.spyOn(Simulator.prototype, 'start').mockReturnValue();
+    onTestFinished(() => unstarted.mockRestore());
     expect(checkDeterminism(options, first)).toBeUndefined();
   });
 

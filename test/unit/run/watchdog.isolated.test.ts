@@ -1,0 +1,38 @@
+/** After a timeout, a process shares no watchdog any more. So these tests have their own, and their order matters. */
+import { Script } from 'node:vm';
+import { expect, it, vi } from 'vitest';
+import { prepareScenario } from '../../../src/api/inputs.ts';
+import { defineProtocol } from '../../../src/contract/index.ts';
+import { runCase } from '../../../src/run/index.ts';
+import { protocolSystem } from '../../../src/run/setup/protocol-system.ts';
+import { statedOptions, withCode } from '../../support/run-options.ts';
+
+const optionsOf = (scenario) => statedOptions(prepareScenario(scenario, {}));
+
+it('a run with a layout, disk readers and a mutant needs no watchdog for each of them', () => {
+  const options = optionsOf({ protocol: 'raft-chat', mutant: 'ack-before-sync', workload: { broadcasts: 1 } });
+  const scripts = vi.spyOn(Script.prototype, 'runInThisContext');
+  let batches = 0;
+  runCase({ ...options, onProgress: () => void batches++ });
+  // The final check of the three disk readers needs one more, and at most three on a busy machine.
+  expect(scripts.mock.calls.length - batches).toBeLessThanOrEqual(3);
+  scripts.mockRestore();
+});
+
+it('an endless handler in the first batch is blamed, and its change of a built-in is undone', () => {
+  const original = Math.hypot;
+  const protocol = defineProtocol({
+    name: 'spinner',
+    peer: () => ({
+      broadcast() {
+        Math.hypot = () => 0;
+        for (;;);
+      },
+      receive() {},
+    }),
+  });
+  const options = optionsOf({ protocol: 'best-effort', limits: { handler: '200ms' } });
+  const { findings } = runCase(withCode(options, protocolSystem(protocol))).result;
+  expect(Math.hypot).toBe(original);
+  expect(findings.map(({ check }) => check)).toContain('limit-exceeded');
+});
