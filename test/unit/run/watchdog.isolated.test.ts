@@ -7,7 +7,7 @@ import { runCase } from '../../../src/run/index.ts';
 import { protocolSystem } from '../../../src/run/setup/protocol-system.ts';
 import { statedOptions, withCode } from '../../support/run-options.ts';
 
-const optionsOf = (scenario) => statedOptions(prepareScenario(scenario, {}));
+const optionsOf = (scenario: object) => statedOptions(prepareScenario(scenario, {}));
 
 it('a run with a layout, disk readers and a mutant needs no watchdog for each of them', () => {
   const options = optionsOf({ protocol: 'raft-chat', mutant: 'ack-before-sync', workload: { broadcasts: 1 } });
