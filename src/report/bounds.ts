@@ -1,6 +1,7 @@
 /** Describes the most extreme values that the runs tested, such as the largest message and the longest fault. */
-import { type Counterexample, describeRung, type Failure } from '../search/failures/failure.ts';
-import type { Counters } from '../search/totals/counters.ts';
+import { type Counterexample, type Failure, failingRungOf, sizesOf } from '../search/failures/failure.ts';
+import { describeRung, type LargeSize, type SizeCount } from '../search/plan/index.ts';
+import { type Counters, reachedCountOf } from '../search/totals/counters.ts';
 import { formatCount, pluralize } from './format.ts';
 import { type Fact, fact } from './summary.ts';
 
@@ -23,26 +24,37 @@ function unitOf(value: number, units: Record<string, number>): readonly [name: s
   return Object.entries(units).find(([, size]) => value >= size) ?? ['', 1];
 }
 
-/** Such as `1,100 members, 280 rooms, 1,100 missed messages, 70 senders at once, 1MB, 1h offline`. */
-export function reachedLines({ bounds }: Counters): string[] {
-  const { members, rooms, missedMessages, sendersAtOnce, messageBytes, offlineUs } = bounds;
-  const parts = [
-    pluralize(members, 'member'),
-    pluralize(rooms, 'room'),
-    pluralize(missedMessages, 'missed message'),
-    `${pluralize(sendersAtOnce, 'sender')} at once`,
-    wholeAmount(messageBytes, sizeUnits),
-    offlineUs === 0 ? 'nobody offline' : `${wholeAmount(offlineUs, timeUnits)} offline`,
-  ];
-  return rooms === 0 ? [] : [parts.join(', ')];
+/** The words for the value that a run has reached in each size. */
+const reachedTexts: Readonly<Record<LargeSize, (count: number) => string>> = {
+  members: (count) => pluralize(count, 'member'),
+  rooms: (count) => pluralize(count, 'room'),
+  missed: (count) => pluralize(count, 'missed message'),
+  senders: (count) => `${pluralize(count, 'sender')} at once`,
+  bytes: (count) => wholeAmount(count, sizeUnits),
+  seconds: (count) => (count === 0 ? 'nobody offline' : `${wholeAmount(count * 1e6, timeUnits)} offline`),
+};
+
+/** Such as `samples up to 1,100 members, 280 rooms, … and 1h offline; together 280 members and 280 missed messages`. */
+export function reachedLines({ bounds, largestPair }: Counters): string[] {
+  if (bounds.rooms === 0) return [];
+  const textOf = ({ size, count }: SizeCount) => reachedTexts[size](count);
+  const sizes = ['members', 'rooms', 'missed', 'senders', 'bytes', 'seconds'] as const;
+  const parts = sizes.map((size) => textOf({ size, count: reachedCountOf(size, bounds) }));
+  const samples = `samples up to ${parts.slice(0, -1).join(', ')} and ${parts.at(-1)}`;
+  return [largestPair === null ? samples : `${samples}; together ${largestPair.rung.map(textOf).join(' and ')}`];
 }
 
-/** Says at which count a large world begins to fail, if the shrinker has found that. */
+/** Names the nearest runs of a large world that have passed and failed. Other counts may behave in any way. */
 export function sizeFacts({ bisection }: Pick<Failure, 'bisection'>): Fact[] {
-  if (bisection?.passesWith === undefined) return [];
-  const { size, failsWith, passesWith } = bisection;
-  const line = `the test passes with ${describeRung({ size, count: passesWith })}, and fails with ${formatCount(failsWith)}`;
-  return fact('Size', [line]);
+  if (bisection === undefined) return [];
+  const failing = failingRungOf(bisection);
+  const lines = sizesOf(bisection).flatMap(({ size, failsWith, passesWith }) => {
+    if (passesWith === undefined) return [];
+    const line = `a run with ${describeRung([{ size, count: passesWith }])} passed, and one with ${formatCount(failsWith)} failed`;
+    const others = failing.filter((each) => each.size !== size);
+    return others.length === 0 ? line : `${line}, both with ${describeRung(others)}`;
+  });
+  return fact('Size', lines);
 }
 
 /** Such as `from 40 elements to 3`. */

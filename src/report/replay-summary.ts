@@ -16,14 +16,15 @@ import { faultsOf } from '../scenario/index.ts';
 import type { Changes } from '../search/failures/changes.ts';
 import {
   type Counterexample,
-  describeRung,
   type ExplainedFailure,
   type Failure,
+  failingRungOf,
   missesPercentile,
 } from '../search/failures/failure.ts';
 import type { RecheckChoices } from '../search/failures/recheck.ts';
 import type { Replay } from '../search/failures/replay.ts';
 import { boundsOf, type PassedBounds, type TriedVariation } from '../search/failures/variations.ts';
+import { describeRung } from '../search/plan/index.ts';
 import { sumOfCounters } from '../search/totals/counters.ts';
 import { countersOf } from '../search/totals/of-run.ts';
 import { blockOf } from './block.ts';
@@ -229,7 +230,7 @@ function outcomeOfShrink({ counterexample, bisection, sharedRunDigest, finding, 
   if (missesPercentile(finding))
     return `shrunk to ${pluralize(faultsOf(given).length, 'fault')}; a percentile needs all the messages`;
   if (counterexample === undefined && bisection !== undefined)
-    return `partly shrunk to ${describeRung({ size: bisection.size, count: bisection.failsWith })}`;
+    return `partly shrunk to ${describeRung(failingRungOf(bisection))}`;
   if (counterexample === undefined && sharedRunDigest !== undefined)
     return `partly shrunk to ${tests.length > 0 ? pluralize(tests.length, 'test') : pluralize(workload.broadcasts, 'message')}`;
   if (counterexample === undefined) return 'not shrunk, because no simpler case that fits into a file has failed';

@@ -2,6 +2,7 @@
 
 import { failsSearch } from '../judge/gate.ts';
 import { isShortRun, nameOfRun } from '../run/index.ts';
+import { withoutFaults } from '../search/plan/index.ts';
 import { seedRunsOf } from '../search/totals/counters.ts';
 import { endedRunsOf, type JudgedReport, type JudgedScenario, joinedByPlace, unitOf } from '../search/verdicts.ts';
 import { type CommandCall, commandLine, isSeedNumber, scenarioOptionsOf } from './command.ts';
@@ -109,7 +110,9 @@ function failedRunsText(scenario: JudgedScenario): string {
   const seeds = new Set(entries.filter(failsSearch).flatMap((entry) => entry.seeds));
   const failedTests = tests.filter(({ verdict }) => verdict === 'failed');
   // The runs' own verdicts also count old findings.
-  const count = plan === null && scenario.base === null ? failed : failedTests.length + seeds.size;
+  const runCount = plan === null && scenario.base === null ? failed : failedTests.length + seeds.size;
+  // A large world that has failed runs again without its faults, as part of the same seed.
+  const count = runCount - [...seeds].filter((seed) => seeds.has(seed + withoutFaults)).length;
   if (count === 0) return `after ${all}`;
   const random = plan === null ? 0 : counters.randomRuns.count;
   const total = tests.filter(({ hasRun }) => hasRun).length + random;

@@ -38,6 +38,10 @@ export class JobOrder {
     return this.#placeOf(job) >= this.#firstFailure;
   }
 
+  hasStoppedBefore(job: JobId): boolean {
+    return this.#placeOf(job) > this.#firstFailure;
+  }
+
   /** With `stopOnFirst`, discards all jobs after this one. */
   stopAt(job: JobId): void {
     if (this.#stopOnFirst) this.#firstFailure = Math.min(this.#firstFailure, this.#placeOf(job));

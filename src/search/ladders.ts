@@ -1,27 +1,65 @@
 /**
- * After the run of its own seed, every tenth job of a protocol's search climbs the ladder of one large size. It stops at
- * the first run that does not pass, or where the last rungs predict too costly a run. Costs are counted in events, so
- * every machine makes the same runs.
+ * After the run of its own seed, every sixth job of a protocol's search may climb a ladder of large worlds. It stops at
+ * the first run that does not pass, or where the last rungs predict too costly a run. A job decides alone, and counts
+ * costs in events, so every machine and every shard makes the same runs.
  */
 
 import { itemAt } from '../base/lists.ts';
 import { withoutCoverageGaps } from '../judge/index.ts';
 import type { RunResult } from '../run/index.ts';
+import { RandomStream } from '../simulator/random/index.ts';
 import type { JobRunner, RunRequest } from './job.ts';
 import type { PreparedScenario } from './load/prepare.ts';
-import { largeSizes, type Rung, rungsOf, seedOfRung } from './plan/index.ts';
+import {
+  countIn,
+  type LargeSize,
+  ladderOf,
+  ladderOfPair,
+  largeSizes,
+  type Rung,
+  seedOfRung,
+  withoutFaults,
+} from './plan/index.ts';
 
-const jobsPerLadder = 10;
+const jobsPerLadder = 6;
 
 /** The cost that the top rung of most ladders may have. It buys about 280 members, or 280 missed messages. */
 const usualBudget = 12_000;
 
-/** A round has one ladder of each size. Every 5th round climbs one rung higher, every 25th two, and so on. */
+interface Climb {
+  readonly sizes: readonly LargeSize[];
+  /** For each size, how high its rungs are, in percent of the usual steps. */
+  readonly percents: readonly number[];
+  readonly budget: number;
+}
+
+const roundOf = (percent: number, budget = usualBudget) =>
+  largeSizes.map((size): Climb => ({ sizes: [size], percents: [percent], budget }));
+
+const pairsWithMembers = largeSizes
+  .filter((size) => size !== 'members')
+  .map((size): Climb => ({ sizes: ['members', size], percents: [100, 100], budget: 4 * usualBudget }));
+
+/**
+ * The smoke tests have a fixed budget, so that a cheap protocol reaches large worlds too. Their seven rounds divide each
+ * step of a ladder evenly, so no count is a quarter above the next lower one.
+ */
+const smokeClimbs: readonly Climb[] = [
+  ...roundOf(55),
+  ...roundOf(100, 4 * usualBudget),
+  ...roundOf(37),
+  ...pairsWithMembers,
+  ...[67, 45, 82, 30].flatMap((percent) => roundOf(percent)),
+];
+
+/** After the smoke tests, every 5th round of all sizes climbs one rung higher, every 25th two, and so on. */
 const roundsPerHigherRound = 5;
 const maxHigherRungs = 4;
 
-/** The second round is a higher one, so that the smoke tests do not end with their longest runs. */
-const firstRound = roundsPerHigherRound - 1;
+/** The mean of those budgets. A whole ladder costs about two thirds of its budget. */
+const meanBudget = 33_000;
+
+const pairPercent = 40;
 
 /** An event takes about as much CPU time as it takes to send or store this many bytes, of small values or of large ones. */
 const bytesPerEvent = { small: 1_500, large: 2_500 };
@@ -40,17 +78,41 @@ export async function runAndClimb(runner: JobRunner, request: RunRequest, prepar
   const own = (await runner.attempt(request))?.result;
   const { jobIndex, seed } = request;
   if (own === undefined || !hasPassed(own) || (jobIndex + 1) % jobsPerLadder !== 0) return;
-  const ladder = Math.floor(jobIndex / jobsPerLadder);
-  const budget = budgetOf(firstRound + Math.floor(ladder / largeSizes.length));
+  const nth = Math.floor(jobIndex / jobsPerLadder);
+  const climb = smokeClimbs[nth] ?? drawClimb(RandomStream.ofSeed(seed).fork('climb'), nth, own);
+  if (climb === undefined) return;
+  const { sizes, percents, budget } = climb;
+  const rungs =
+    sizes.length === 1
+      ? ladderOf(itemAt(sizes, 0), itemAt(percents, 0), prepared)
+      : ladderOfPair(sizes, percents, prepared);
   const costs: number[] = [];
   let { events } = own;
-  for (const rung of rungsOf(itemAt(largeSizes, ladder % largeSizes.length), prepared)) {
+  for (const rung of rungs) {
     if (nextCostOf(costs) > budget || maxGrowth * events > prepared.scenario.limits.events) return;
-    const result = (await runner.attempt({ ...request, seed: seedOfRung(seed, rung), isRung: true }))?.result;
+    const attempt = (ending: string) =>
+      runner.attempt({ ...request, seed: seedOfRung(seed, rung) + ending, isRung: true });
+    const result = (await attempt(''))?.result;
+    // No other seed has this size, so only this run can show that a finding needs no fault.
+    if (result?.verdict === 'failed' && result.faults.size > 0) await attempt(withoutFaults);
     if (result === undefined || !hasPassed(result)) return;
     events = result.events;
     costs.push(costOf(result, rung));
   }
+}
+
+/**
+ * Deep flaws need many small runs, so the large worlds get at most half as much as those. The job's own run stands for
+ * the small runs since the last ladder: the cheaper it is, the less likely is a climb.
+ */
+function drawClimb(random: RandomStream, nth: number, own: RunResult): Climb | undefined {
+  const allowance = (jobsPerLadder * costOf(own, [])) / 2;
+  if (random.integer(1, meanBudget) > allowance) return undefined;
+  const first = itemAt(largeSizes, nth % largeSizes.length);
+  const second = random.chance(pairPercent) ? random.oneOf(largeSizes) : first;
+  const sizes = largeSizes.filter((size) => size === first || size === second);
+  const percents = sizes.map(() => random.logUniform(26, 100));
+  return { sizes, percents, budget: budgetOf(Math.floor(nth / largeSizes.length)) };
 }
 
 function hasPassed(result: RunResult): boolean {
@@ -58,10 +120,13 @@ function hasPassed(result: RunResult): boolean {
 }
 
 /** In events. */
-function costOf({ events, packets, handledBytes }: RunResult, { size }: Rung): number {
-  const ofEvents = size === 'seconds' ? events * idleEventCost : events;
-  const ofBytes = handledBytes / bytesPerEvent[size === 'bytes' ? 'large' : 'small'];
-  return ofEvents + ofBytes + packets.broadcasts * eventsPerMessage;
+function costOf({ events, packets, handledBytes }: RunResult, rung: Rung): number {
+  const isIdle = rung.length === 1 && countIn(rung, 'seconds') !== undefined;
+  const ofEvents = isIdle ? events * idleEventCost : events;
+  const ofBytes = handledBytes / bytesPerEvent[countIn(rung, 'bytes') === undefined ? 'small' : 'large'];
+  // Memberships need no event.
+  const ofMemberships = (countIn(rung, 'members') ?? countIn(rung, 'senders') ?? 0) * (countIn(rung, 'rooms') ?? 0);
+  return ofEvents + ofBytes + ofMemberships + packets.broadcasts * eventsPerMessage;
 }
 
 function budgetOf(round: number): number {

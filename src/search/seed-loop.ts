@@ -155,11 +155,14 @@ export class SeedLoop {
   #runnerOf(worker: number, job: Job, finished: RepeatableRun[]): JobRunner {
     const search = itemAt(this.searches, job.suite);
     let runs = 0;
-    const hasEnded = () =>
-      job.deadline.hasPassed || this.bug !== null || search.setupError !== undefined || this.order.hasStopped(job);
+    // A ladder ends by itself, once it knows whether its failure needs a fault.
+    const hasStopped = ({ isRung }: RunRequest) =>
+      isRung ? this.order.hasStoppedBefore(job) : this.order.hasStopped(job);
+    const hasEnded = (request: RunRequest) =>
+      job.deadline.hasPassed || this.bug !== null || search.setupError !== undefined || hasStopped(request);
     return {
       attempt: async (request) =>
-        runs++ > 0 && hasEnded() ? undefined : this.#attempt(worker, job, request, finished),
+        runs++ > 0 && hasEnded(request) ? undefined : this.#attempt(worker, job, request, finished),
       reject: (error) => this.#reject(job, error),
     };
   }

@@ -1,4 +1,4 @@
-/** Each limit of the board needs one large size. The small worlds of a search reach none of them. */
+/** Each limit of the board needs one or two large sizes. The small worlds of a search reach none of them. */
 import { describe, expect, it } from 'vitest';
 import { explore, replay, shrink, simulate } from '../../src/api/index.ts';
 import { prepareScenario } from '../../src/api/inputs.ts';
@@ -6,6 +6,7 @@ import { reachedLines, sizeFacts } from '../../src/report/bounds.ts';
 import { failureText, readFailure } from '../../src/search/failures/file-text.ts';
 import { tryVariations } from '../../src/search/failures/variations.ts';
 import { largeSizes } from '../../src/search/plan/index.ts';
+import { reachedCountOf } from '../../src/search/totals/counters.ts';
 import { runExploration } from '../support/exploration.ts';
 
 const board = { protocol: './test/support/fixtures/protocols/limited-board.ts', chaos: 'everything' } as const;
@@ -27,7 +28,20 @@ function failingRun(mutant: string, rung: string) {
 describe('the smoke tests', () => {
   it.each(largeSizes)('find a limit of %s', async (size) => {
     const { scenarios } = await searchOf(board, { seeds: 300, stopOnFirst: true }, size);
-    expect(scenarios[0]?.entries[0]?.run.seed).toMatch(new RegExp(`^\\d+-${size}-\\d+$`));
+    expect(scenarios[0]?.entries[0]?.run.seed).toMatch(new RegExp(`^\\d+-${size}-\\d+(-no-faults)?$`));
+  });
+
+  it.each([
+    ['between-limits', /^\d+-members-1\d\d\b/],
+    ['missed-in-a-large-room', /^\d+-members-\d+-missed-\d+\b/],
+  ])('find the flaw %s', async (mutant, seed) => {
+    const { scenarios } = await searchOf(board, { seeds: 300, stopOnFirst: true }, mutant);
+    expect(scenarios[0]?.entries[0]?.run.seed).toMatch(seed);
+  });
+
+  it('say that a flaw of size needs no fault, even if they stop at the first failure', async () => {
+    const { scenarios } = await searchOf(board, { seeds: 300, stopOnFirst: true }, 'between-limits');
+    expect(scenarios[0]?.entries.map(({ faults }) => faults)).toContainEqual([]);
   });
 
   it('pass without a limit, and say what they have reached', async () => {
@@ -42,7 +56,7 @@ describe('the smoke tests', () => {
     expect(counters.bounds.messageBytes).toBeGreaterThanOrEqual(1_100_000);
     expect(counters.bounds.offlineUs).toBeGreaterThanOrEqual(3_600e6);
     expect(reachedLines(counters)[0]).toMatch(
-      /^[\d,]+ members, [\d,]+ rooms, [\d,]+ missed messages, .*, \d+[hd] offline$/,
+      /^samples up to [\d,]+ members, [\d,]+ rooms, [\d,]+ missed messages, .* and \d+[hd] offline; together \d+ members and /,
     );
   });
 });
@@ -84,7 +98,7 @@ describe('large worlds', () => {
   });
 
   it('end at a topology that the protocol refuses', async () => {
-    expect(await boundsOf({ settings: { maxClients: 50 } })).toMatchObject({ clients: 18 });
+    expect(await boundsOf({ settings: { maxClients: 50 } })).toMatchObject({ clients: 39 });
   });
 
   it('have no capacity and no deadline, which hold for the stated load', () => {
@@ -113,6 +127,19 @@ describe('large worlds', () => {
     expect(runs[4]?.bounds.messageBytes).toBeGreaterThan(70_000);
   });
 
+  it.each(largeSizes.flatMap((one, nth) => largeSizes.slice(nth + 1).map((other) => [one, other])))(
+    'reach both %s and %s',
+    (...sizes) => {
+      const countOf = (size: string) => (size === 'bytes' ? 9_000 : 18);
+      const rung = sizes.map((size) => `${size}-${countOf(size)}`).join('-');
+      const runs = [1, 2, 3, 4].map((seed) => simulate({ ...board, seed: `${seed}-${rung}` }));
+      expect(runs.map(({ verdict }) => verdict)).toEqual(Array(4).fill('passed'));
+      expect(runs.some(({ bounds }) => sizes.every((size) => reachedCountOf(size, bounds) >= countOf(size)))).toBe(
+        true,
+      );
+    },
+  );
+
   it('count as missed only what a client did not get while it was away', () => {
     const missedBy = (keys: object) =>
       simulate({ protocol: board.protocol, topology: { clients: 3, rooms: 1 }, ...keys }).bounds.missedMessages;
@@ -124,14 +151,29 @@ describe('large worlds', () => {
 
 describe('the failure of a large world', () => {
   it.each([
-    ['members', 'members-70', 'the test passes with 50 members, and fails with 51'],
-    ['seconds', 'seconds-70', 'the test passes with 59 seconds of silence, and fails with 60'],
+    ['members', 'members-70', 'a run with 50 members passed, and one with 51 failed'],
+    ['seconds', 'seconds-70', 'a run with 59 seconds of silence passed, and one with 60 failed'],
   ])('shrinks to the limit of %s, and replays from its file', (mutant, rung, sentence) => {
     const shrunk = shrink(failingRun(mutant, rung), { runs: 40 });
     expect(sizeFacts(shrunk)[0]?.lines).toEqual([sentence]);
     const read = readFailure(failureText(shrunk, 'failure.json'), 'failure.json');
     expect(read).toMatchObject({ bisection: shrunk.bisection });
     expect(replay(shrunk, { scenario: board }).answer).toBe('occurs');
+  });
+
+  it('shrinks in both sizes of a pair, and is varied in both', () => {
+    const shrunk = shrink(failingRun('missed-in-a-room-of-ten', 'members-18-missed-18'), { runs: 80 });
+    expect(sizeFacts(shrunk)[0]?.lines).toEqual([
+      expect.stringMatching(/^a run with 9 members passed, and one with 10 failed, both with 1\d messages in a row$/),
+      expect.stringMatching(/^a run with 1\d messages in a row passed, and one with 1\d failed, both with 10 members$/),
+    ]);
+    expect(readFailure(failureText(shrunk, 'failure.json'), 'failure.json')).toMatchObject({
+      bisection: shrunk.bisection,
+    });
+    expect(replay(shrunk, { scenario: board }).answer).toBe('occurs');
+    const changes = Array.from(tryVariations(shrunk, prepareScenario(board, {})), ({ change }) => change);
+    expect(changes).toContain('72 members and 18 messages in a row');
+    expect(changes).toContain('18 members and 72 messages in a row');
   });
 
   it('names no limit if it needs none', () => {

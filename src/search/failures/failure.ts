@@ -28,10 +28,8 @@ import { buildIdsOf, describeMachine } from '../load/builds.ts';
 import { fileHashes, folderListings } from '../load/fingerprint.ts';
 import type { PreparedScenario } from '../load/prepare.ts';
 import { isOfSystem, maskedSettingsOf, partHashesOf } from '../load/system-parts.ts';
-import type { Rung } from '../plan/index.ts';
+import type { LargeSize, Rung } from '../plan/index.ts';
 import { checksNeededBy } from './checks.ts';
-
-export { describeRung } from '../plan/index.ts';
 
 /**
  * Incremented when the format changes, and when a released case runs differently. A replay expects the recorded run only
@@ -267,11 +265,24 @@ export function relativeToFolder(path: string): string {
 }
 
 /** The counts of a large world, such as its members, at which its script fails and passes. */
-export interface Bisection {
-  readonly size: Rung['size'];
+export interface Bisection extends BisectedSize {
+  /** The second size of a pair. Each run that has passed differs from the failing one in only one count. */
+  readonly second?: BisectedSize;
+}
+
+export interface BisectedSize {
+  readonly size: LargeSize;
   readonly failsWith: number;
   /** One less, if that run has passed with several seeds. */
   readonly passesWith?: number;
+}
+
+export function sizesOf({ second, ...first }: Bisection): readonly BisectedSize[] {
+  return second === undefined ? [first] : [first, second];
+}
+
+export function failingRungOf(bisection: Bisection): Rung {
+  return sizesOf(bisection).map(({ size, failsWith }) => ({ size, count: failsWith }));
 }
 
 /** One fault, operation, latency or random value that the failure needs. */

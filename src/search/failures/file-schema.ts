@@ -42,12 +42,14 @@ export const counterexampleSchema = z.strictObject({
   isMinimal: z.boolean(),
 } satisfies FieldsOf<Counterexample>);
 
+const bisectedKeys = {
+  size: z.enum(largeSizes),
+  failsWith: countSchema.min(1),
+  passesWith: countSchema.exactOptional(),
+};
+
 export const bisectionSchema = z
-  .strictObject({
-    size: z.enum(largeSizes),
-    failsWith: countSchema.min(1),
-    passesWith: countSchema.exactOptional(),
-  } satisfies FieldsOf<Bisection>)
+  .strictObject({ ...bisectedKeys, second: z.strictObject(bisectedKeys).exactOptional() } satisfies FieldsOf<Bisection>)
   .describe('the counts at which the script of a large world fails and passes');
 
 const recordedRunKeys = {

@@ -20,7 +20,7 @@ import {
 import { ruleName } from '../../simulator/random/index.ts';
 import { chaosOf } from '../load/generated.ts';
 import type { PreparedScenario } from '../load/prepare.ts';
-import { describeRung, parseLargeSeed, type Rung, rungsOf } from '../plan/index.ts';
+import { describeRung, parseLargeSeed, type Rung, topOf, withCount } from '../plan/index.ts';
 import { crashVerbs } from '../plan/script.ts';
 import {
   afterAnswer,
@@ -40,7 +40,7 @@ export interface HarderCase {
   /** Describes the variation, such as `crash-server during the delivery of c1-4`. */
   readonly change: string;
   readonly case: Case;
-  /** Set for a large world at another count. */
+  /** Set for a large world at other counts. */
   readonly rung?: Rung;
 }
 
@@ -79,13 +79,16 @@ export function* harderCasesOf(
   yield* withLargerMessages(found.case, system);
 }
 
-/** A large world at the rung on which the search has found it, and at the next one. */
+/** A large world as the search has found it, and with each of its sizes four times as large. */
 function inLargerWorld(given: Case, system: PreparedScenario): readonly HarderCase[] {
   const found = parseLargeSeed(given.seed ?? '')?.rung;
   if (found === undefined || system.scenario.chaos === undefined) return [];
-  const rungs = rungsOf(found.size, system).filter(({ count }) => count >= found.count);
-  return rungs.slice(0, 2).flatMap((rung) => {
-    const larger = chaosOf(system).resized(given, rung.count);
+  const higher = found
+    .filter(({ size, count }) => count < topOf(size, system))
+    .map(({ size, count }) => withCount(found, { size, count: Math.min(4 * count, topOf(size, system)) }));
+  const isAllowed = (rung: Rung) => rung.every(({ size, count }) => count <= topOf(size, system));
+  return [found, ...higher].filter(isAllowed).flatMap((rung) => {
+    const larger = chaosOf(system).resized(given, rung);
     return larger === undefined ? [] : { change: describeRung(rung), case: larger, rung };
   });
 }

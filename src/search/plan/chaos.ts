@@ -19,7 +19,7 @@ import { withCommandsOfModel } from './model.ts';
 import { Plan } from './plan.ts';
 import { guessProfile, type Profile } from './profile.ts';
 import { drawWorld } from './protocols/drawn-world.ts';
-import { parseLargeSeed } from './protocols/large-sizes.ts';
+import { parseLargeSeed, type Rung } from './protocols/large-sizes.ts';
 import { EndOfLadder, largeWorld } from './protocols/large-worlds.ts';
 import { worldOfSeed } from './protocols/seeds.ts';
 import { smallWorld } from './protocols/small-worlds.ts';
@@ -132,18 +132,21 @@ export class Chaos {
   }
 
   /**
-   * Returns the large world `given` at another count. It keeps its seed, its claims, its environment and its faults.
-   * Undefined for any other case, or if the scenario does not allow that count.
+   * Returns the large world `given` at other counts. It keeps its seed, its claims, its environment and its faults.
+   * Undefined for any other case, or if the scenario does not allow those counts.
    */
-  resized(given: Case, count: number): Case | undefined {
+  resized(given: Case, rung: Rung): Case | undefined {
     const seed = parseLargeSeed(given.seed ?? '');
     if (seed === undefined || given.tests.length === 0) return undefined;
     try {
-      const world = largeWorld(this.#input, seed, { size: seed.rung.size, count });
+      const world = largeWorld(this.#input, seed, rung);
       const { topology, tests, lastMessageNumber, deadlines, heal, limits } = world;
       const names = new Set(faultsOf(given).map(nameOfFault));
       const resized = { ...given, topology, tests, lastMessageNumber, deadlines, heal, limits };
-      return withOnlyFaults(resized, (name) => names.has(name));
+      // A fault is named after its target, and the client that goes away is often the last one.
+      const ofLastClient = new RegExp(`\\bc${topology.clients}\\b`);
+      const formerNameOf = (name: string) => name.replace(ofLastClient, `c${given.topology.clients}`);
+      return withOnlyFaults(resized, (name) => names.has(name) || names.has(formerNameOf(name)));
     } catch (error) {
       if (error instanceof EndOfLadder) return undefined;
       throw error;

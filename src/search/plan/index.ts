@@ -14,5 +14,20 @@ export {
   stages,
 } from './plan.ts';
 export type { Profile } from './profile.ts';
-export { describeRung, largeSizes, parseLargeSeed, type Rung, rungsOf, seedOfRung } from './protocols/large-sizes.ts';
+export {
+  countIn,
+  describeRung,
+  heightOf,
+  type LargeSize,
+  ladderOf,
+  ladderOfPair,
+  largeSizes,
+  parseLargeSeed,
+  type Rung,
+  type SizeCount,
+  seedOfRung,
+  topOf,
+  withCount,
+  withoutFaults,
+} from './protocols/large-sizes.ts';
 export { EndOfLadder } from './protocols/large-worlds.ts';

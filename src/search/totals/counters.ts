@@ -5,6 +5,7 @@
 
 import { z } from 'zod';
 import { percentileSchema } from '../failures/finding-schema.ts';
+import { heightOf, type LargeSize, largeSizes } from '../plan/index.ts';
 import { byName, checksum, distinct, fields, first, firstFew, intersection, max, sum, texts } from './aggregates.ts';
 import {
   backlogSchema,
@@ -184,6 +185,11 @@ const counters = fields({
   checked,
   finalReads,
   bounds,
+  /** Of the worlds with two large sizes that have passed, with the counts that its run has reached. */
+  largestPair: first(
+    runSchema.extend({ rung: z.array(z.object({ size: z.enum(largeSizes), count: countSchema })) }),
+    (one, other) => heightOf(other.rung) - heightOf(one.rung) || byJob(one, other),
+  ),
   /** Unlike all other counters, these depend on the machine and on the shards. */
   measured: fields({
     wallMs: sum,
@@ -195,6 +201,14 @@ const counters = fields({
 export type Counters = typeof counters.empty;
 
 export const { schema: countersSchema, empty: noCounters, add: addCounters } = counters;
+
+export function reachedCountOf(
+  size: LargeSize,
+  reached: Omit<Counters['bounds'], 'broadcasts' | `runsWith${string}`>,
+): number {
+  const { members, rooms, missedMessages: missed, sendersAtOnce: senders, messageBytes: bytes, offlineUs } = reached;
+  return { members, rooms, missed, senders, bytes, seconds: offlineUs / 1e6 }[size];
+}
 
 /** The number of runs, if the large worlds of a seed count as one run with it. */
 export function seedRunsOf({ runs, largeRuns }: Pick<Counters, 'runs' | 'largeRuns'>): number {

@@ -6,7 +6,8 @@ import { isCoverageGap } from '../../judge/verdict.ts';
 import { describeNonDeterminism, type SelfCheck } from '../../run/non-determinism.ts';
 import { finalCrashName, labelOfRun, type RunResult } from '../../run/result.ts';
 import { lostDataCounters } from '../../simulator/index.ts';
-import { type Counters, noCounters, type RunId } from './counters.ts';
+import { parseLargeSeed } from '../plan/index.ts';
+import { type Counters, noCounters, type RunId, reachedCountOf } from './counters.ts';
 
 /** `job` is the position of the run in its search, and `ownSeed` the seed that its scenario states. */
 export function countersOf(result: RunResult, job = 0, ownSeed?: string): Counters {
@@ -60,6 +61,7 @@ export function countersOf(result: RunResult, job = 0, ownSeed?: string): Counte
     checked: checkedOf(result, run),
     finalReads: finalReadsOf(result),
     bounds: withoutCoverageGaps(result).verdict === 'passed' ? boundsOf(result) : noCounters.bounds,
+    largestPair: null,
     measured: { wallMs, repeatedRuns: 0, slowest: usage ? { wallMs, events, usage } : null },
   };
 }
@@ -68,7 +70,12 @@ export function countersOf(result: RunResult, job = 0, ownSeed?: string): Counte
 export function countersOfRung(result: RunResult, job: number): Counters {
   const { latencyUs, deliveriesByDeadline, reconnects, slowestDelivery, longestOutage } = noCounters;
   const withoutTimes = { latencyUs, deliveriesByDeadline, reconnects, slowestDelivery, longestOutage };
-  return { ...countersOf(result, job), ...withoutTimes, largeRuns: 1 };
+  const counters = countersOf(result, job);
+  const { seed, planned } = result;
+  const sizes = parseLargeSeed(seed)?.rung ?? [];
+  const rung = sizes.map(({ size }) => ({ size, count: Math.floor(reachedCountOf(size, counters.bounds)) }));
+  const isPair = rung.length === 2 && rung.every(({ count }) => count > 0);
+  return { ...counters, ...withoutTimes, largeRuns: 1, largestPair: isPair ? { job, seed, planned, rung } : null };
 }
 
 /** Counts the repetition of a run that checks its determinism. */

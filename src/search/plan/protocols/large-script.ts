@@ -3,13 +3,13 @@
  *
  * 1. A first message reaches all members.
  * 2. A client sends a message, and goes away before the answer. A replica may go away too.
- * 3. The large traffic passes, perhaps with a short fault in its middle.
+ * 3. The traffic of each large size passes, perhaps with a short fault in the middle of the first.
  * 4. The servers may restart.
  * 5. The absent nodes return, and more messages follow.
  *
  * With a next version, the nodes are upgraded after step 1 or after step 3.
  *
- * No draw depends on the rung's count, so that the shrinker can bisect the count of the same script.
+ * No draw depends on the rung's counts, so that the shrinker can bisect the counts of the same script.
  */
 import { groupBy, itemAt, lastOf } from '../../../base/lists.ts';
 import { groupOf } from '../../../contract/groups.ts';
@@ -29,8 +29,10 @@ export interface LargeScriptOptions {
   readonly profile: ProtocolProfile;
   /** Up to three members of the largest room. */
   readonly talkers: readonly Sender[];
-  /** Those who send in the worlds of `rooms` and `senders`: one for each room, or one for each message of the burst. */
-  readonly manySenders: readonly Sender[];
+  /** One for each room, if the rooms are a large size. */
+  readonly roomSenders: readonly Sender[];
+  /** They share the messages of a burst. */
+  readonly burstSenders: readonly Sender[];
   /** Whether the worlds of `rooms` and `bytes` send in each room, or fill a log. That multiplies their cost. */
   readonly hasMoreMessages: boolean;
   /** The time between two messages, if the scenario states it. */
@@ -56,16 +58,18 @@ const patienceFailovers = 4;
 const sampledRooms = 6;
 
 export function largeScriptOf(options: LargeScriptOptions): Script {
-  const { random, rung, profile, talkers, sizeBytes } = options;
+  const { random, rung, profile, talkers, roomSenders, sizeBytes } = options;
   const { scenario, broadcastUs, failoverUs } = profile;
   const limits = { ...scenario.limits, sizeBytes };
   const script = new Script({ pace: 1, sizeBytes: 16, firstLoss: 'some', pages: [], model: scenario.model, limits });
   const faults = new LargeFaults(script, options);
   // The first peer usually leads, so it is seldom the one that goes away. Among many rooms, it has to send.
-  const away = random.chance(20) && rung.size !== 'rooms' ? itemAt(talkers, 0) : lastOf(talkers);
-  const isAway = talkers.length > 1 && random.chance(absencePercent[rung.size]);
+  const away = random.chance(20) && roomSenders.length === 0 ? itemAt(talkers, 0) : lastOf(talkers);
+  const isAway = talkers.length > 1 && random.chance(Math.max(...rung.map(({ size }) => absencePercent[size])));
   const senders = isAway ? talkers.filter((talker) => talker !== away) : talkers;
-  const inRooms = rung.size === 'rooms' ? sampleOf(options.manySenders) : [];
+  const inRooms = roomSenders.length > 0 ? sampleOf(roomSenders) : [];
+  // Any other traffic also reaches all members.
+  const loads = rung.filter(({ size }) => size !== 'members' || rung.length === 1);
   script.send([itemAt(senders, 0), ...inRooms]);
   script.until('delivered');
   const upgradesFirst = random.fork('upgrade').chance(70);
@@ -80,8 +84,10 @@ export function largeScriptOf(options: LargeScriptOptions): Script {
   script.keep(leave, () => {
     script.until(undefined);
     const start = script.now;
-    const lengthUs = traffic[rung.size](script, senders, { ...options, random: random.fork('traffic') });
-    const atUs = (Math.max(lengthUs, 2 * broadcastUs) * random.integer(0, 100)) / 100;
+    const lengthsUs = loads.map(({ size, count }) =>
+      traffic[size](script, senders, { ...options, count, random: random.fork('traffic') }),
+    );
+    const atUs = (Math.max(itemAt(lengthsUs, 0), 2 * broadcastUs) * random.integer(0, 100)) / 100;
     if (random.chance(50)) script.at({ ...start, atUs }, () => faults.interrupt());
     if (!upgradesFirst) faults.upgrade();
     if (random.chance(50)) faults.restartServers();
@@ -102,14 +108,14 @@ function sampleOf(all: readonly Sender[]): readonly Sender[] {
 }
 
 /** Writes and closes the phases of the large traffic. Returns for how long the first one sends. */
-type Traffic = (script: Script, senders: readonly Sender[], options: LargeScriptOptions) => number;
+type Traffic = (script: Script, senders: readonly Sender[], options: LargeScriptOptions & { count: number }) => number;
 
 const traffic: Readonly<Record<LargeSize, Traffic>> = {
   members: (script, senders, options) => inTurn(script, senders, options, Array(5).fill(undefined)),
 
-  missed(script, senders, { rung, profile, statedGapUs = 2 * profile.broadcastUs }) {
+  missed(script, senders, { count: missed, profile, statedGapUs = 2 * profile.broadcastUs }) {
     // The last message before the return is the one that follows the restart.
-    const total = rung.count - 1;
+    const total = missed - 1;
     for (const [nth, sender] of senders.entries()) {
       const count = Math.ceil((total - nth) / senders.length);
       if (count > 0) script.send([sender], { count, everyUs: senders.length * statedGapUs, isUnderLoad: true });
@@ -121,14 +127,14 @@ const traffic: Readonly<Record<LargeSize, Traffic>> = {
 
   // A message in each room pushes the sampled rooms out of any cache.
   rooms(script, _senders, options) {
-    const { manySenders, hasMoreMessages } = options;
-    const inRooms = hasMoreMessages ? manySenders : sampleOf(manySenders);
+    const { roomSenders, hasMoreMessages } = options;
+    const inRooms = hasMoreMessages ? roomSenders : sampleOf(roomSenders);
     return inTurn(script, inRooms, options, Array(inRooms.length).fill(undefined));
   },
 
-  senders(script, _senders, { rung, manySenders }) {
-    for (const [nth, sender] of manySenders.entries()) {
-      const count = Math.ceil((rung.count - nth) / manySenders.length);
+  senders(script, _senders, { count: total, burstSenders }) {
+    for (const [nth, sender] of burstSenders.entries()) {
+      const count = Math.ceil((total - nth) / burstSenders.length);
       if (count > 0) script.send([sender], { count, everyUs: 0, isUnderLoad: true });
     }
     // The later phases meet the rest of the burst.
@@ -138,15 +144,15 @@ const traffic: Readonly<Record<LargeSize, Traffic>> = {
 
   // A limit may also break the messages just below it, or apply to their sum, as in a batch or a segment of a log.
   bytes(script, senders, options) {
-    const { random, rung } = options;
-    const below = (minPercent: number) => Math.ceil((rung.count * random.integer(minPercent, 100)) / 100);
+    const { random, count } = options;
+    const below = (minPercent: number) => Math.ceil((count * random.integer(minPercent, 100)) / 100);
     const further = Array.from({ length: options.hasMoreMessages ? 16 : 0 }, () => Math.ceil(below(50) / 4));
-    return inTurn(script, senders, options, [below(25), rung.count, undefined, below(85), ...further]);
+    return inTurn(script, senders, options, [below(25), count, undefined, below(85), ...further]);
   },
 
   seconds(script, senders, options) {
     const lengthUs = inTurn(script, senders, options, [undefined, undefined]);
-    script.keepSilent(options.rung.count * 1_000_000);
+    script.keepSilent(options.count * 1_000_000);
     script.until(undefined);
     return lengthUs;
   },

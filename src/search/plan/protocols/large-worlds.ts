@@ -1,5 +1,5 @@
 /**
- * The large worlds: each makes one size large, and keeps the others small. They take the servers and the timing of a
+ * The large worlds: each makes one or two sizes large, and keeps the others small. They take the servers and the timing of a
  * small world, and the protocol's own settings, whose defaults are the limits that its users will meet.
  */
 import { itemAt } from '../../../base/lists.ts';
@@ -15,7 +15,7 @@ import { isAllowed } from '../model.ts';
 import type { Script, Sender } from '../script.ts';
 import { withTest } from '../script-phases.ts';
 import { largeScriptOf } from './large-script.ts';
-import { describeRung, type LargeSeed, type Rung, seedOfRung } from './large-sizes.ts';
+import { countIn, describeRung, type LargeSeed, type LargeSize, type Rung, seedOfRung } from './large-sizes.ts';
 import type { ProtocolProfile } from './profile.ts';
 import { smallCluster } from './small-worlds.ts';
 import { timeLimitsOf } from './world.ts';
@@ -34,7 +34,7 @@ const burstShapes = ['one room', 'small rooms', 'few senders'] as const;
 const maxUsualBytes = 500;
 
 /**
- * Draws the large world of a seed. With another `rung`, it has the same faults at another size.
+ * Draws the large world of a seed. With another `rung`, it has the same faults at other counts.
  *
  * @throws EndOfLadder if there is no such world.
  */
@@ -43,16 +43,17 @@ export function largeWorld(input: ChaosInput, seed: LargeSeed, rung = seed.rung)
   const ofLadder = RandomStream.ofSeed(seed.ladderSeed).fork('ladder');
   const random = RandomStream.ofSeed(seedOfRung(seed.ladderSeed, seed.rung));
   const { case: cluster, profile } = smallCluster(ofLadder, input);
-  // The ladders of one size are 60 seeds apart, and take the shapes in turn.
+  // The ladders of one size take the shapes in turn.
   const turn = Math.floor(Number(seed.ladderSeed) / 60);
-  const shape = itemAt(burstShapes, turn % burstShapes.length);
+  const shapes = rung.length === 1 ? burstShapes : burstShapes.filter((each) => each !== 'small rooms');
+  const shape = itemAt(shapes, turn % shapes.length);
   const sized = withDrawn(input, cluster, { topology: topologyOf(rung, shape, profile, input) });
   const scenario = scenarioIfFitting(input, sized);
   const senders = scenario && sendersOf(rung, shape, scenario);
   if (senders === undefined) throw new EndOfLadder(rung);
   const { statedKeys } = input;
   const { workload, model, limits } = input.scenario;
-  const allows = (fault: string) => isAllowed(fault, model, classesOf(input.scenario));
+  const allows = (fault: string) => seed.hasFaults && isAllowed(fault, model, classesOf(input.scenario));
   const script = largeScriptOf({
     ...senders,
     random: random.fork('script'),
@@ -76,24 +77,24 @@ export function largeWorld(input: ChaosInput, seed: LargeSeed, rung = seed.rung)
     ...timeLimits,
   });
   const deadlineUs = roundedUs(timeLimits.heal.withinUs + messageCountOf(script) * profile.failoverUs);
-  return withTest(withoutLimitsOfLoad(drawn, deadlineUs, input.scenario), { name: `large-${rung.size}`, script });
+  const name = `large-${rung.map(({ size }) => size).join('-and-')}`;
+  return withTest(withoutLimitsOfLoad(drawn, deadlineUs, input.scenario), { name, script });
 }
 
 type BurstShape = (typeof burstShapes)[number];
 
-function topologyOf(
-  { size, count }: Rung,
-  shape: BurstShape,
-  small: ProtocolProfile,
-  input: ChaosInput,
-): Case['topology'] {
+function topologyOf(rung: Rung, shape: BurstShape, small: ProtocolProfile, input: ChaosInput): Case['topology'] {
+  const { statedKeys } = input;
   const fewest = small.scenario.topology.clients;
-  const clients = Math.max(fewest, count);
-  if (size === 'members') return { clients };
-  if (size === 'rooms') return { rooms: numberedRooms(count) };
-  if (size !== 'senders' || shape === 'few senders' || input.statedKeys.has('topology.clients')) return {};
-  const keepsRooms = shape === 'one room' || input.statedKeys.has('topology.members');
-  return keepsRooms ? { clients } : { clients, rooms: smallRooms(clients, fewest) };
+  const roomCount = countIn(rung, 'rooms');
+  const hasManySenders = shape !== 'few senders' && !statedKeys.has('topology.clients');
+  const clientCount = countIn(rung, 'members') ?? (hasManySenders ? countIn(rung, 'senders') : undefined);
+  const ofRooms = roomCount === undefined ? {} : { rooms: numberedRooms(roomCount) };
+  if (clientCount === undefined) return ofRooms;
+  const clients = Math.max(fewest, clientCount);
+  const isSplit =
+    shape === 'small rooms' && countIn(rung, 'members') === undefined && !statedKeys.has('topology.members');
+  return isSplit ? { clients, rooms: smallRooms(clients, fewest) } : { clients, ...ofRooms };
 }
 
 /** Each client is in one room. The last room also takes the clients that are left over. */
@@ -107,7 +108,7 @@ function smallRooms(clients: number, membersPerRoom: number): readonly RoomInput
 }
 
 /** Undefined if nobody may send, or the scenario keeps the topology from the size of the rung. */
-function sendersOf({ size, count }: Rung, shape: BurstShape, { topology, workload }: Scenario) {
+function sendersOf(rung: Rung, shape: BurstShape, { topology, workload }: Scenario) {
   const stated = typeof workload.senders === 'string' ? undefined : new Set(workload.senders);
   const sendersIn = ({ name, members }: RoomSpec): readonly Sender[] =>
     members.filter((client) => stated?.has(client) ?? true).map((client) => ({ client: `c${client}`, room: name }));
@@ -115,20 +116,19 @@ function sendersOf({ size, count }: Rung, shape: BurstShape, { topology, workloa
   const largest = rooms.reduce((one, other) => (other.members.length > one.members.length ? other : one));
   const all = sendersIn(largest);
   const talkers = all.filter((_, index) => index < 2 || index === all.length - 1);
-  const isSized = size === 'members' ? largest.members.length === count : size !== 'rooms' || rooms.length === count;
-  if (talkers.length === 0 || !isSized) return undefined;
-  if (size === 'rooms') return { talkers, manySenders: rooms.flatMap((room) => sendersIn(room).slice(0, 1)) };
+  const has = (size: LargeSize, count: number) => (countIn(rung, size) ?? count) === count;
+  if (talkers.length === 0 || !has('members', largest.members.length) || !has('rooms', rooms.length)) return undefined;
   const ofAllRooms = new Map(rooms.flatMap(sendersIn).map((sender) => [sender.client, sender]));
-  return { talkers, manySenders: shape === 'few senders' ? talkers.slice(0, 2) : [...ofAllRooms.values()] };
+  return {
+    talkers,
+    roomSenders: countIn(rung, 'rooms') === undefined ? [] : rooms.flatMap((room) => sendersIn(room).slice(0, 1)),
+    burstSenders: shape === 'few senders' ? talkers.slice(0, 2) : [...ofAllRooms.values()],
+  };
 }
 
 /** In a large room, some member meets each fault of a packet. */
-function drawLink(
-  random: RandomStream,
-  { size }: Rung,
-  allows: (fault: string) => boolean,
-): NonNullable<Drawn['link']> {
-  if (!random.chance(size === 'members' ? 85 : 40)) return {};
+function drawLink(random: RandomStream, rung: Rung, allows: (fault: string) => boolean): NonNullable<Drawn['link']> {
+  if (!random.chance(countIn(rung, 'members') === undefined ? 40 : 85)) return {};
   return {
     ...(allows('drop') && { lossPpm: random.oneOf([10_000, 30_000]) }),
     ...(allows('reorder') && { reorderPpm: 100_000 }),
