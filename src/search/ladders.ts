@@ -12,6 +12,7 @@ import type { JobRunner, RunRequest } from './job.ts';
 import type { PreparedScenario } from './load/prepare.ts';
 import {
   countIn,
+  heightOf,
   type LargeSize,
   ladderOf,
   ladderOfPair,
@@ -31,25 +32,30 @@ interface Climb {
   /** For each size, how high its rungs are, in percent of the usual steps. */
   readonly percents: readonly number[];
   readonly budget: number;
+  readonly maxHeight?: number;
 }
 
-const roundOf = (percent: number, budget = usualBudget) =>
-  largeSizes.map((size): Climb => ({ sizes: [size], percents: [percent], budget }));
+const usualRound = largeSizes.map((size): Climb => ({ sizes: [size], percents: [100], budget: 4 * usualBudget }));
 
-const pairsWithMembers = largeSizes
-  .filter((size) => size !== 'members')
-  .map((size): Climb => ({ sizes: ['members', size], percents: [100, 100], budget: 4 * usualBudget }));
+/** A longer search fills the higher gaps. */
+const lowerRoundOf = (percent: number) =>
+  largeSizes.map((size): Climb => ({ sizes: [size], percents: [percent], budget: usualBudget, maxHeight: 300 }));
+
+const pairOf = (sizes: Climb['sizes'], percents = [100, 100]): Climb => ({ sizes, percents, budget: 4 * usualBudget });
 
 /**
  * The smoke tests have a fixed budget, so that a cheap protocol reaches large worlds too. Their seven rounds divide each
  * step of a ladder evenly, so no count is a quarter above the next lower one.
  */
 const smokeClimbs: readonly Climb[] = [
-  ...roundOf(55),
-  ...roundOf(100, 4 * usualBudget),
-  ...roundOf(37),
-  ...pairsWithMembers,
-  ...[67, 45, 82, 30].flatMap((percent) => roundOf(percent)),
+  ...lowerRoundOf(55),
+  ...usualRound,
+  ...lowerRoundOf(37),
+  ...largeSizes.filter((size) => size !== 'members').map((size) => pairOf(['members', size])),
+  // A catch-up has the most special paths, so it also meets a larger room, and a long absence.
+  pairOf(['members', 'missed'], [100, 25]),
+  pairOf(['missed', 'seconds']),
+  ...[67, 45, 82, 30].flatMap(lowerRoundOf),
 ];
 
 /** After the smoke tests, every 5th round of all sizes climbs one rung higher, every 25th two, and so on. */
@@ -81,14 +87,14 @@ export async function runAndClimb(runner: JobRunner, request: RunRequest, prepar
   const nth = Math.floor(jobIndex / jobsPerLadder);
   const climb = smokeClimbs[nth] ?? drawClimb(RandomStream.ofSeed(seed).fork('climb'), nth, own);
   if (climb === undefined) return;
-  const { sizes, percents, budget } = climb;
+  const { sizes, percents, budget, maxHeight = Number.POSITIVE_INFINITY } = climb;
   const rungs =
     sizes.length === 1
       ? ladderOf(itemAt(sizes, 0), itemAt(percents, 0), prepared)
       : ladderOfPair(sizes, percents, prepared);
   const costs: number[] = [];
   let { events } = own;
-  for (const rung of rungs) {
+  for (const rung of rungs.filter((each) => heightOf(each) <= maxHeight)) {
     if (nextCostOf(costs) > budget || maxGrowth * events > prepared.scenario.limits.events) return;
     const attempt = (ending: string) =>
       runner.attempt({ ...request, seed: seedOfRung(seed, rung) + ending, isRung: true });

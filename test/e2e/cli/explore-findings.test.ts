@@ -122,10 +122,10 @@ it('the findings of one kind are one entry, and accepting its file passes the ru
 
 it('each fault class has a file, and an accepted class waives no other', async () => {
   const folder = folderWith({ ...lossy, chaos: ['disconnects', 'crashes'] });
-  // The tenth job would climb a ladder of large worlds, which goes on after a known finding but not after a new one.
+  // The sixth job would climb a ladder of large worlds, which goes on after a known finding but not after a new one.
   const search = async () => {
     const { entries, counters } = scenarioOf(
-      await reportOf(folder, 'explore', 'chat.yaml', '--test', 'random', '-n', '9', '-w', '0', '--no-shrink'),
+      await reportOf(folder, 'explore', 'chat.yaml', ...'--test random --seed 5 -n 5 -w 0 --no-shrink'.split(' ')),
     );
     return { files: entries.flatMap(({ file }) => file ?? []), digest: counters.digest };
   };

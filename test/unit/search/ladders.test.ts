@@ -105,10 +105,10 @@ describe('the smoke tests', () => {
     expect(Math.max(...counts.slice(1).map((count, nth) => count / counts[nth]!))).toBeLessThan(1.25);
   });
 
-  it('pair the members with each other size', async () => {
+  it('pair the members with each other size, and a backlog with a long absence', async () => {
     const pairs = (await rungsOfJobs(0, 300, linear)).filter((rung) => rung.length === 2);
     const names = new Set(pairs.map((rung) => rung.map(({ size }) => size).join()));
-    expect([...names]).toEqual(largeSizes.slice(1).map((size) => `members,${size}`));
+    expect([...names]).toEqual([...largeSizes.slice(1).map((size) => `members,${size}`), 'missed,seconds']);
   });
 });
 

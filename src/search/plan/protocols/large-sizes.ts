@@ -77,6 +77,7 @@ const ladders: Readonly<Record<LargeSize, Ladder>> = {
     first: 5,
     last: 1_100_000,
     unit: 'second(s) of silence',
+    scale: 16,
     limitOf: ({ scenario }) => Math.floor(scenario.limits.absenceUs / 1_000_000),
   },
 };
