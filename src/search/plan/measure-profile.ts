@@ -1,6 +1,6 @@
 /** Derives the system profile (nodes, links, timers and costs) from the trace of the test plan's first run. */
 
-import { groupBy, itemAt } from '../../base/lists.ts';
+import { groupBy, itemAt, lastOf } from '../../base/lists.ts';
 import { groupOf } from '../../contract/groups.ts';
 import type { MessageId } from '../../contract/index.ts';
 import type { RunResult } from '../../run/index.ts';
@@ -10,7 +10,7 @@ import type { TraceEntry } from '../../simulator/index.ts';
 import { kindAt } from './generators/combine.ts';
 import { crashes, reconnects } from './generators/events.ts';
 import { whenIdle } from './generators/injection-points.ts';
-import { idleGapUs, largeMessages, similarRooms, singleMessages } from './generators/traffic.ts';
+import { afterMessageUs, idleGapUs, largeMessages, similarRooms, singleMessages } from './generators/traffic.ts';
 import { pageCostsUs } from './pages.ts';
 import { type Profile, type ProfiledNode, smallBytes } from './profile.ts';
 import { answeredIdOf, bootStepsOf, hasPayload, type MessageTrace, messageStepsOf, reconnectStepsOf } from './steps.ts';
@@ -123,8 +123,8 @@ function sampledStepsOf(
   { messages, catchUps, startup }: { messages: Trace; catchUps: readonly CatchUp[]; startup: Trace },
   nodes: readonly RunNode[],
 ) {
-  const path = pathOf(messages, -1);
-  const earlierPath = pathOf(messages, -2)?.entries ?? [];
+  const path = pathWithCleanupOf(messages, -1);
+  const earlierPath = pathWithCleanupOf(messages, -2)?.entries ?? [];
   const ofMessage = path === undefined ? { steps: [], total: 0 } : messageStepsOf(path, earlierPath, nodes);
   const ofReconnects = catchUps.map(({ entries }) => reconnectStepsOf(entries, nodes));
   const ofBoot = bootStepsOf(startup, nodes);
@@ -298,6 +298,20 @@ function pathOf(test: Trace, place: number): MessageTrace | undefined {
   const lastAnswer = path.findLast((entry) => answeredIdOf(entry) === id);
   if (id === undefined || lastAnswer === undefined) return undefined;
   return { id, entries: path.filter(({ atUs }) => atUs <= lastAnswer.atUs + afterAnswerUs) };
+}
+
+/**
+ * Like `pathOf`, with the disk calls in the pause after the message. A queue removes a job only after its delivery, and
+ * the latency of its disk must not decide whether that removal is a step.
+ */
+function pathWithCleanupOf(test: Trace, place: number): MessageTrace | undefined {
+  const path = pathOf(test, place);
+  if (path === undefined) return undefined;
+  const end = lastOf(path.entries);
+  const pause = test
+    .slice(test.indexOf(end) + 1)
+    .filter(({ atUs }) => atUs < end.atUs + afterMessageUs - afterAnswerUs);
+  return { ...path, entries: [...path.entries, ...pause.filter(({ what }) => what === 'disk')] };
 }
 
 function idleEventsPerSecond(test: Trace): number {

@@ -65,6 +65,12 @@ it('finds a removal before the rename, and blames no other step', () => {
   expect(verdictAt('created-1', 'wrote-1', 'renamed-1')).toBe('passed');
 });
 
+it('finds a rewrite in place that follows the answer by a tenth of a second', () => {
+  const { steps, verdictAt } = smokeWith(`${writeNew} ${rename} setTimeout(() => { ${rewrite} }, 100);`);
+  expect(steps).toContain('truncated-1');
+  expect(verdictAt('truncated-1')).toBe('failed');
+});
+
 describeLinux('under exec', ['node'], () => {
   it('finds a rewrite in place', () => {
     const { steps, verdictAt } = smokeWith(rewrite, 'exec: node server.cjs');

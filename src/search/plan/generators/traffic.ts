@@ -18,7 +18,7 @@ export const idleGapUs = 2_137_000;
 /**
  * The pause after each message, so that profiling does not attribute its delayed ACKs and writes to the next message.
  */
-const afterMessageUs = 250_000;
+export const afterMessageUs = 250_000;
 
 export const singleMessages = defineTraffic({
   name: 'single-messages',
