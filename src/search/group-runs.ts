@@ -6,6 +6,9 @@
  * 2. b gets the finding. a is undecided because the final reads did not happen, and c has not begun.
  * 3. A second run has the tests [a, c].
  *
+ * If a costs more than a further run would, c runs before it, in a run without a. Otherwise each further test that stops
+ * the system would repeat a in vain.
+ *
  * A limit that ends a run has the same effect. Each run decides at least one test, so no two runs are equal.
  */
 
@@ -31,6 +34,8 @@ export type OutcomeInGroup = Omit<TestOutcome, 'job'>;
 export interface GroupContext {
   /** Whether the test injects a fault while the system first starts up. */
   isInStartup(name: string): boolean;
+  /** Whether these tests together cost more than the boots and the final reads of a run. */
+  outweighsRun(names: readonly string[]): boolean;
   /** Runs these tests together. Returns undefined if the search has ended. */
   attempt(names: readonly string[]): Promise<Attempt | undefined>;
   /** Records a test's outcome, replacing any earlier outcome of that test. */
@@ -45,18 +50,29 @@ export async function decideGroup(
 ): Promise<void> {
   // A test that runs again keeps what its earlier runs have found.
   const found = new Set<string>();
+  const begun = new Set<string>();
   let open = names;
+  let running = names;
   let attempt = first;
   while (attempt !== undefined) {
-    const { outcomes, again } = outcomesOf(open, attempt, context);
+    const { outcomes, again } = outcomesOf(running, attempt, context);
     for (const outcome of outcomes) {
       if (outcome.hasFindings) found.add(outcome.name);
       context.settle({ ...outcome, hasFindings: found.has(outcome.name) });
     }
-    assert(again.length < open.length, 'each run decides a test');
-    open = again;
-    attempt = open.length === 0 ? undefined : await context.attempt(open);
+    assert(again.length < running.length, 'each run decides a test');
+    for (const { name } of attempt.result?.tests ?? []) begun.add(name);
+    open = open.filter((name) => again.includes(name) || !running.includes(name));
+    running = nextRunOf(open, begun, context);
+    attempt = running.length === 0 ? undefined : await context.attempt(running);
   }
+}
+
+/** Keeps the order of the plan, because the command that repeats a run names its tests in any order. */
+function nextRunOf(open: readonly string[], begun: ReadonlySet<string>, context: GroupContext): readonly string[] {
+  const untried = open.filter((name) => !begun.has(name));
+  const repeated = open.filter((name) => begun.has(name));
+  return untried.length > 0 && context.outweighsRun(repeated) ? untried : open;
 }
 
 interface Outcomes {

@@ -229,6 +229,7 @@ export class PlanJobs implements Jobs {
     const plan = defined(this.#plan, 'the plan');
     return {
       isInStartup: (name) => plan.isInStartup(name),
+      outweighsRun: (names) => plan.outweighsRun(names),
       attempt: (planned) => runner.attempt(this.#requestOf(planned, id)),
       settle: (outcome) => {
         this.#outcomes.set(outcome.name, { job: id.jobIndex, ...outcome });

@@ -281,6 +281,11 @@ export class Plan {
     return this.#builder.scriptOf(this.#test(name)).faults.some(({ trigger }) => trigger?.isInStartup);
   }
 
+  outweighsRun(names: readonly string[]): boolean {
+    const builder = this.#builder;
+    return names.reduce((sum, name) => sum + builder.costOf(builder.scriptOf(this.#test(name))), 0) > this.#runCost;
+  }
+
   get #runCost(): number {
     return runCostOf(this.#builder.system.profile);
   }

@@ -8,11 +8,12 @@ import { resultWith, stuckFor, violationOf } from '../../support/results.ts';
 /** The result of a run by its tests, each of which is a letter. Runs that are not listed pass. */
 type Results = Readonly<Record<string, Partial<RunResult> | 'timeout' | 'interrupt'>>;
 
-async function decide(group: string, results: Results = {}, { needCrash = '' } = {}) {
+async function decide(group: string, results: Results = {}, { needCrash = '', testsPerRunCost = 9 } = {}) {
   const runs: string[] = [];
   const states: Record<string, string> = {};
   const context: GroupContext = {
     isInStartup: () => false,
+    outweighsRun: (names) => names.length > testsPerRunCost,
     async attempt(planned) {
       const given = results[planned.join('')];
       if (given === 'interrupt') return undefined;
@@ -60,6 +61,14 @@ it('after a test that kills the system, all others run again', async () => {
   expect(await decide('abc', { abc: deadIn('abc', 'b') })).toEqual({
     runs: ['abc', 'ac'],
     states: { a: 'passed', b: 'finding', c: 'passed' },
+  });
+});
+
+it('tests that cost more than a run are repeated once, however many later tests kill the system', async () => {
+  const results = { abcdef: deadIn('abcdef', 'c'), def: deadIn('def', 'd'), ef: deadIn('ef', 'f') };
+  expect(await decide('abcdef', results, { testsPerRunCost: 1 })).toEqual({
+    runs: ['abcdef', 'def', 'ef', 'abe'],
+    states: { a: 'passed', b: 'passed', c: 'finding', d: 'finding', e: 'passed', f: 'finding' },
   });
 });
 
