@@ -6,6 +6,7 @@
 import { lastOf } from '../../base/lists.ts';
 import type { CaseBuilder } from './case-builder.ts';
 import type { Test } from './generators/combine.ts';
+import type { ProfiledSystem } from './generators/system.ts';
 import { browserStartsOf } from './pages.ts';
 import type { Profile } from './profile.ts';
 import type { Script } from './script.ts';
@@ -38,10 +39,13 @@ const groupings = {
  */
 export function groupingOf(part: 'smoke' | 'rest', { system }: CaseBuilder): Grouping {
   if (system.pages.length > 0) return groupings.pages;
-  const { history } = system.scenario.guarantees;
-  // If the service keeps only a limited history, reading it at the end of a long run would not cover the early tests.
-  const hasLimitedHistory = history !== 'all' && history !== 'none';
-  return part === 'smoke' && !hasLimitedHistory ? groupings.long : groupings.short;
+  return part === 'smoke' && !hasLimitedHistory(system) ? groupings.long : groupings.short;
+}
+
+/** If the service keeps only a limited history, reading it at the end of a long run would not cover the early tests. */
+function hasLimitedHistory({ scenario }: ProfiledSystem): boolean {
+  const { history } = scenario.guarantees;
+  return history !== 'all' && history !== 'none';
 }
 
 /** The fixed cost of a run, measured in restarts of all servers. */
@@ -81,7 +85,8 @@ export function groupsOf(tests: Group, builder: CaseBuilder, { maxSize, costsInR
     };
     const canAfford = (group: OpenGroup) =>
       group.cost + cost <= group.maxCost && group.virtualUs + endUs <= limits.virtualUs;
-    const candidates = placeInRun === 'alone' ? [] : groupsByKey.getOrInsertComputed(sharingKeyOf(script), () => []);
+    const isAlone = placeInRun === 'alone' || (script.displacesHistory && hasLimitedHistory(system));
+    const candidates = isAlone ? [] : groupsByKey.getOrInsertComputed(sharingKeyOf(script), () => []);
     let group = candidates.find((each) => hasPlace(each) && canAfford(each));
     if (group === undefined) {
       group = { tests: [], maxCost: maxCostAt(groups.length), cost: 0, virtualUs: 0, hasStart: false, hasEnd: false };
@@ -95,6 +100,23 @@ export function groupsOf(tests: Group, builder: CaseBuilder, { maxSize, costsInR
     group.hasEnd ||= placeInRun === 'last';
   }
   return groups.map((group) => inRunOrder(group.tests, builder));
+}
+
+/**
+ * Lets the runs without faults and the runs with faults take turns, as in fair queueing. The first group keeps its place.
+ * Each further group is placed by the total cost of its side at the group's end. So one long run does not hold up the
+ * short runs of the other side.
+ */
+export function inTurns(groups: readonly Group[], builder: CaseBuilder): readonly Group[] {
+  const runCost = runCostOf(builder.system.profile);
+  const totals = { withFaults: 0, withoutFaults: 0 };
+  const placed = groups.map((group, index) => {
+    const scripts = group.map((test) => builder.scriptOf(test));
+    const side = scripts.some((script) => injectedClassesOf(script).length > 0) ? 'withFaults' : 'withoutFaults';
+    totals[side] += scripts.reduce((sum, script) => sum + builder.costOf(script), runCost);
+    return { group, place: index === 0 ? 0 : totals[side] };
+  });
+  return placed.sort((one, other) => one.place - other.place).map(({ group }) => group);
 }
 
 /** Tests may share a run if their keys are equal. */

@@ -17,7 +17,7 @@ import { crashes, events, reconnects } from './generators/events.ts';
 import { injectionPoints, whenIdle } from './generators/injection-points.ts';
 import { keepTests, restOf, smokeTestsOf } from './generators/order.ts';
 import { largeMessages, similarRooms, singleMessages, traffic } from './generators/traffic.ts';
-import { type Group, groupingOf, groupsOf, runCostOf } from './groups.ts';
+import { type Group, groupingOf, groupsOf, inTurns, runCostOf } from './groups.ts';
 import { omissionsOf } from './omissions.ts';
 import { maxRandomRunCost } from './random-run.ts';
 import { injectedClassesOf } from './script-phases.ts';
@@ -127,7 +127,7 @@ export class Plan {
 
     // The tests that the user names need no rounds, and run in as few runs as possible.
     const groups = (hasSmokeStage ? rounds : [rounds.flat()]).flatMap((round) =>
-      this.#selectedGroupsOf(round, 'smoke'),
+      inTurns(this.#selectedGroupsOf(round, 'smoke'), builder),
     );
     this.#smoke = this.#listingOf([profiling.flat(), ...groups]);
   }

@@ -83,7 +83,8 @@ function drawSwarm(random: RandomStream, builder: CaseBuilder, isFaultless: bool
     const hasOwnWorld =
       Object.keys(script.world).length > 0 || script.placeInRun === 'alone' || script.needsEmptyHistory;
     const isPlain = script.faults.length === 0 && script.operations.every(({ kind }) => kind === 'broadcast');
-    return !hasOwnWorld && !script.triesSizes && builder.costOf(script) <= maxCost && (isPlain || !isFaultless);
+    const isExtreme = script.triesSizes || script.displacesHistory;
+    return !hasOwnWorld && !isExtreme && builder.costOf(script) <= maxCost && (isPlain || !isFaultless);
   };
   const ordinary = keepTests(builder.kinds, isOrdinary).toSorted((one, other) => one.rank - other.rank);
   const pools = [ordinary.filter(isBasic), ordinary.filter((kind) => !isBasic(kind))];

@@ -130,12 +130,14 @@ export class Script {
   readonly faults: TimedFault[] = [];
   world: World = {};
   /**
-   * Where the test may stand in a run. It must be `last` if it changes the system permanently or makes later tests
-   * expensive. It runs `alone` if it needs the run's first boot or tries messages that may be too large.
+   * Where the test may stand in a run. It must be `last` if it changes the system permanently, or may make later
+   * tests fail or cost more. It runs `alone` if it needs the run's first boot or tries messages that may be too large.
    */
   placeInRun: 'any' | 'last' | 'alone' = 'any';
   /** Whether the test must be the first of its run, and gets no warm-up messages. */
   needsEmptyHistory = false;
+  /** Whether the test's load or silence would push the messages of earlier tests out of a limited history. */
+  displacesHistory = false;
   /** Whether the test sends large messages that the service may reject. */
   triesSizes = false;
   /** The time that the script spends in `keepSilent`, which is cheaper to simulate than an outage. */

@@ -446,14 +446,13 @@ describe('a plan with pages', () => {
   });
 });
 
-it('a failure file keeps the marks of a load, which runs alone', () => {
+it('a failure file keeps the marks of a load', () => {
   const [test] = usual.plan.caseOf(['all-send-at-once'], '1').tests;
   const read = testSchema.parse(JSON.parse(JSON.stringify(printTest(test!))));
   const series = read.phases
     .flatMap(({ operations }) => operations)
     .filter(({ operation }) => 'isUnderLoad' in operation);
   expect(series.length).toBeGreaterThan(1);
-  expect(usual.plan.groups).toContainEqual(['all-send-at-once']);
 });
 
 it('an unstated size gets a run of its own', () => {

@@ -41,7 +41,8 @@ export interface Priority {
 
 /**
  * The first round of the smoke tests is breadth first: each kind of fault hits each program once, and the exposures are
- * tested. The tests of one fault class share a run, and the runs begin in the order of their first rows.
+ * tested. The tests of one fault class share a run, and the runs begin in the order of their first rows. The runs
+ * without faults take turns with the others.
  */
 const firstRound: readonly Priority[] = [
   // If a system has browser clients, most bugs are in the browser code, so these tests come first. The tests with two

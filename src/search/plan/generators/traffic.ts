@@ -128,7 +128,8 @@ export const traffic = [
       const senders = system.rooms.slice(0, 5).flatMap((room) => system.sendersIn(room));
       const half = { count: Math.ceil(parameters.load / 2 / Math.max(1, senders.length)), isUnderLoad: true } as const;
       // A rate limit that the load has reached could fail the sends of a later test.
-      script.placeInRun = 'alone';
+      script.endRun();
+      script.displacesHistory = true;
       // A burst fills queues and batches. A client that waits for each acknowledgement sends it back to back instead.
       script.talk(senders, { ...half, everyUs: 0 }, refusalPatienceUs);
       // In a steady stream, a message arrives at each stage of the previous ones.
@@ -187,8 +188,7 @@ export const traffic = [
     seededBug: 'a subscription expires without a timer, and its connection stays open',
     variants: (system) => silencesUs(system).map((lengthUs) => ({ label: formatDuration(lengthUs), lengthUs })),
     write({ script, system: { talkers } }, { lengthUs }) {
-      // In a shared run, each replay of another test's failure would have to wait too.
-      script.placeInRun = 'alone';
+      script.displacesHistory = true;
       script.talk(talkers);
       for (const gapUs of growingGapsUs(lengthUs)) {
         script.keepSilent(gapUs);

@@ -1,13 +1,46 @@
 import { expect, it } from 'vitest';
 import { prepareScenario } from '../../../../src/api/inputs.ts';
 import { chaosOf } from '../../../../src/search/load/generated.ts';
-import type { Profile } from '../../../../src/search/plan/index.ts';
+import type { Plan, Profile } from '../../../../src/search/plan/index.ts';
 import { cluster, clusterProfile } from '../../../support/cluster.ts';
 
-function testsOf(keys: object, stage: string, measured: Partial<Profile> = {}): readonly string[] {
-  const chaos = chaosOf(prepareScenario({ ...cluster, ...keys }, {}));
-  return chaos.plan({ ...clusterProfile, ...measured }, [stage]).entries.map(({ name }) => name);
+function planOf(keys: object, stage: string, measured: Partial<Profile> = {}): Plan {
+  return chaosOf(prepareScenario({ ...cluster, ...keys }, {})).plan({ ...clusterProfile, ...measured }, [stage]);
 }
+
+function testsOf(keys: object, stage: string, measured: Partial<Profile> = {}): readonly string[] {
+  return planOf(keys, stage, measured).entries.map(({ name }) => name);
+}
+
+/** The kinds of the tests in the smoke run that has a test of this kind. */
+function runWith(kind: string, keys: object = {}): readonly string[] | undefined {
+  const runs = planOf(keys, 'smoke').groups.map((names) => names.map((name) => name.replace(/\/.*/, '')));
+  return runs.find((kinds) => kinds.includes(kind));
+}
+
+it('tests without faults share a run, and no test follows the load, which may reach a rate limit', () => {
+  expect(runWith('all-send-at-once')).toEqual(['hard-texts', 'line-breaks', 'growing-silences', 'all-send-at-once']);
+});
+
+it('only the races have holds and skewed clocks', () => {
+  expect(new Set(runWith('races'))).toEqual(new Set(['races', 'races-with-a-backlog']));
+});
+
+it.each([100, '1m'])('no load or silence pushes the messages of other tests out of a history of %s', (history) => {
+  for (const kind of ['all-send-at-once', 'growing-silences'])
+    expect(runWith(kind, { guarantees: { history } })).toEqual([kind]);
+});
+
+it('smoke tests with and without faults take turns, and each side gets about half of the cost', () => {
+  const entries = planOf({}, 'smoke').entries.filter(({ job }) => job > 0);
+  const lastRace = entries.findLastIndex(({ row }) => row.startsWith('races'));
+  const costUsOf = (own: typeof entries) => own.reduce((sum, { costUs }) => sum + costUs, 0);
+  const early = entries.slice(0, lastRace + 1);
+  const share = costUsOf(early.filter(({ faults }) => faults.length > 0)) / costUsOf(early);
+  expect(entries[0]?.faults).toEqual([]);
+  expect(share).toBeGreaterThan(0.3);
+  expect(share).toBeLessThanOrEqual(0.5);
+});
 
 it('each affordable timer has a smoke test', () => {
   const timersUs = [600e6, 30e6, 20e6, 10e6, 5e6, 2e6, 250e3];
