@@ -65,8 +65,14 @@ it('finds a removal before the rename, and blames no other step', () => {
   expect(verdictAt('created-1', 'wrote-1', 'renamed-1')).toBe('passed');
 });
 
-it('finds a rewrite in place that follows the answer by a tenth of a second', () => {
-  const { steps, verdictAt } = smokeWith(`${writeNew} ${rename} setTimeout(() => { ${rewrite} }, 100);`);
+it('finds a rewrite in place that follows the last delivery by a tenth of a second', () => {
+  const afterBothPolls = `let polls = 0;
+    request.socket.server.on('request', function count({ method }) {
+      if (method !== 'GET' || ++polls < 2) return;
+      this.off('request', count);
+      setTimeout(() => { ${rewrite} }, 100);
+    });`;
+  const { steps, verdictAt } = smokeWith(`${writeNew} ${rename} ${afterBothPolls}`);
   expect(steps).toContain('truncated-1');
   expect(verdictAt('truncated-1')).toBe('failed');
 });
