@@ -17,8 +17,9 @@ function backEndProgramsOf(system: ProfiledSystem): readonly string[] {
 }
 
 /**
- * Whether this fault of all instances of `program` puts a back end out of reach. A back end goes down. If it is
- * `reliable`, or the model keeps some of its instances up, the program that uses it is split off.
+ * Whether this fault of all instances of `program` puts a back end out of reach. Either the back end goes down, and
+ * refuses connections, or the program that uses it is split off, and its calls time out. Only the partition works for a
+ * `reliable` back end, and only the partition shows a loss if the guarantees let a crash lose messages.
  */
 function cutsOffBackEnd({ cause }: Injection, program: string, system: ProfiledSystem): boolean {
   const mayGoDown = (backEnd: string) => {
@@ -31,7 +32,7 @@ function cutsOffBackEnd({ cause }: Injection, program: string, system: ProfiledS
       .some((one) => system.instancesOf(backEnd).some((other) => system.areLinked(one, other)));
   const backEnds = backEndProgramsOf(system);
   if (cause === isDown) return backEnds.includes(program) && mayGoDown(program);
-  return cause === isSplitOff && backEnds.some((other) => other !== program && isUsed(other) && !mayGoDown(other));
+  return cause === isSplitOff && backEnds.some((other) => other !== program && isUsed(other));
 }
 
 /** The smoke tests are `quiet`, because a send that fails may restart the server, which then loads its rooms again. */
