@@ -62,6 +62,7 @@ export class Diagnostics implements ProgramStatus {
   readonly warnings = new Set<string>();
   /** The durations of the program's timers and timeouts. */
   readonly timersUs = new Set<number>();
+  turnsInRow = 0;
   /** Describes the first unexpected exit that counts as no crash, and that a restart followed. */
   harmlessExit: string | undefined;
   /** How often it has exited by itself. */
@@ -304,7 +305,7 @@ export class Diagnostics implements ProgramStatus {
   }
 
   facts(): ProgramFacts {
-    const { name, handledRequests, timersUs, isReady, isRunning, isReceiver } = this;
-    return { name, handledRequests, timersUs, isReady, isRunning, isReceiver };
+    const { name, handledRequests, timersUs, turnsInRow, isReady, isRunning, isReceiver } = this;
+    return { name, handledRequests, timersUs, turnsInRow, isReady, isRunning, isReceiver };
   }
 }

@@ -89,6 +89,8 @@ export interface ProcessCalls {
   report(report: UserReport): void;
   /** Records the duration of a timer or timeout. Some generated faults last about as long, to race with it. */
   recordTimeoutDuration(durationUs: number): void;
+  /** The event loop has run immediates in this many turns without a wait. A generated race aims at such turns. */
+  recordTurnsInRow(count: number): void;
   /** Timers that were set at the top frame of `stack` have fired about `count` more times. */
   recordTimerFirings(stack: string, count: number): void;
   recordChildCrash(death: ChildDeath): void;

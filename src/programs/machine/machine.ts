@@ -346,6 +346,9 @@ export class ProgramMachine implements Machine<MachinePacket> {
       traceOutput: (text) => this.#host.traceOutput?.(text),
       report: (report) => this.#onReport(report),
       recordTimeoutDuration: (durationUs) => diagnostics.timerSet(durationUs),
+      recordTurnsInRow: (count) => {
+        diagnostics.turnsInRow = Math.max(diagnostics.turnsInRow, count);
+      },
       recordTimerFirings: (stack, count) => {
         const place = runUnguarded(() => callSite(this.#withRealPaths({ stack })));
         if (place !== undefined) diagnostics.usage.timersFired(place, count);

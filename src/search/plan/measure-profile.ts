@@ -241,6 +241,7 @@ function profileOfNode(node: RunNode, trace: Trace, messages: Trace): Omit<Profi
     usesDisk: has('disk', 'write'),
     syncs: has('disk', 'sync', messages),
     keepsLog: messages.some((entry) => entry.node === id && writeOffsetOf(entry) > 0),
+    turnsInRow: program?.turnsInRow ?? 0,
   };
 }
 

@@ -23,6 +23,8 @@ export interface ProfiledNode {
   readonly syncs: boolean;
   /** Whether the node has written into the middle or to the end of a file while it handled messages. */
   readonly keepsLog: boolean;
+  /** About how many turns in a row its event loop has spent on immediates, at most. 0 outside the Node guest. */
+  readonly turnsInRow: number;
   /**
    * Whether no earlier peer of the program has sent and received the same numbers of packets of each kind. Always false
    * for a server, whose tests are too expensive to repeat for each instance.
@@ -46,7 +48,7 @@ export interface Step {
   /** Set if the step is a send after which the node has reached some of its receivers, but not all. */
   readonly isInFanOut?: true;
   /**
-   * Set if the smoke tests inject a fault at this step. They do so at a program's first disk call of each type. They
+   * Set if the smoke tests inject a crash at this step. They do so at a program's first disk call of each type. They
    * also do so where the program sends a message to the most receivers, just before the last receiver gets its copy.
    */
   readonly isBasic?: true;
@@ -113,6 +115,7 @@ export function guessProfile(
       usesDisk: false,
       syncs: false,
       keepsLog: false,
+      turnsInRow: 0,
     })),
     links: [],
     messageSteps: [],

@@ -91,6 +91,11 @@ export function bootStepsOf(entries: Trace, nodes: readonly RunNode[]): StepSamp
   return { steps: sample, total: steps.length };
 }
 
+/** Returns the first step of each event type, such as a program's first send to each other program. */
+export function firstOfEachKind(steps: readonly Step[]): readonly Step[] {
+  return groupBy(steps, ({ event }) => JSON.stringify(event)).map((own) => itemAt(own, 0));
+}
+
 /** Whether a packet carries application data. */
 export function hasPayload({ kind }: { readonly kind: string }, node: RunNode): boolean {
   return isPacketOfKind(node, 'withPayload', kind);

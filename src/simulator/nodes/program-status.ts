@@ -37,11 +37,13 @@ export interface ProgramStatus {
   readonly hasCompleted: boolean;
   /** The durations of its timers and timeouts, with three significant digits. Short ones are left out. */
   readonly timersUs: ReadonlySet<number>;
+  /** The most turns of Node's event loop that have run immediates without a wait, rounded down to 0, 2, 4, 8 and so on. */
+  readonly turnsInRow: number;
   facts(): ProgramFacts;
 }
 
 /** Plain data, which keeps nothing of the machine alive. */
 export type ProgramFacts = Pick<
   ProgramStatus,
-  'name' | 'handledRequests' | 'timersUs' | 'isReady' | 'isRunning' | 'isReceiver'
+  'name' | 'handledRequests' | 'timersUs' | 'turnsInRow' | 'isReady' | 'isRunning' | 'isReceiver'
 >;

@@ -63,6 +63,8 @@ const maxReportedTimers = 100;
 let timersDueUs = Infinity;
 let turnCount = 0;
 let busyTurnCount = 0;
+/** The turns that have run immediates since the loop last waited, and the next count that the simulator learns of. */
+const immediateTurns = { count: 0, nextReport: 2 };
 /** Clock reads in the current turn. */
 let clockReadCount = 0;
 let realWorkCount = 0;
@@ -229,6 +231,7 @@ function poll(): void {
   }
   if (isBusy) spendBusyTurn(dueUs);
   else {
+    immediateTurns.count = 0;
     reportTimerDurations();
     block(dueUs);
   }
@@ -247,6 +250,10 @@ function poll(): void {
 function runImmediates(): void {
   if (timers.immediateInfo[immediateInfoFields.kCount] === 0) return;
   if (watchesTurns) simulatorOneWay.process.recordImmediates();
+  if (++immediateTurns.count === immediateTurns.nextReport) {
+    simulatorOneWay.process.recordTurnsInRow(immediateTurns.count);
+    immediateTurns.nextReport *= 2;
+  }
   while (!runCatching(processImmediate) && timers.immediateInfo[immediateInfoFields.kHasOutstanding]);
   drainTicks();
 }

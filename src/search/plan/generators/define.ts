@@ -63,6 +63,8 @@ export interface Cause<Name extends string = string> extends PlanGenerator<Name>
   readonly stopsNodes?: true;
   /** The fault can kill a process in the middle of a fan-out, between two sends of the same handler. */
   readonly cutsFanOuts?: true;
+  /** The process gets a signal, and may finish or drop the work that it has begun. */
+  readonly isGraceful?: true;
   /** The fault delays messages but loses none. No step triggers it, because the races hold each step. */
   readonly onlyDelays?: true;
   /** The event is a request that a client performs later, such as a join, so a send or a disk call cannot trigger it. */

@@ -360,6 +360,7 @@ export const events = [
     name: 'is-deployed',
     seededBug: 'a graceful stop acknowledges the messages in its queue, and drops them',
     classes: ['deploys'],
+    isGraceful: true,
     stopsNodes: true,
     subjects: (system) => [...eachAndAll(system), ...workers(system)],
     lengthUs: outage,

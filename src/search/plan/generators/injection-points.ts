@@ -9,6 +9,7 @@ import { cuts, targetOf } from '../../../scenario/values/targets.ts';
 import { timersForFaults } from '../parameters.ts';
 import type { Step } from '../profile.ts';
 import type { Sender, TimedFault } from '../script.ts';
+import { firstOfEachKind } from '../steps.ts';
 import { inAColdStart } from './cold-start.ts';
 import { type Context, defineInjectionPoint, type Injection, once, onceIf } from './define.ts';
 import { failoversUs, forceFailovers, reconnects } from './events.ts';
@@ -113,11 +114,14 @@ function stepsOf(injection: Injection, steps: readonly Step[], system: ProfiledS
   // handler goes on to send or write more. A crash also uses the sends in the middle of a fan-out, so that only some
   // receivers get the message.
   const isDistinct = (step: Step) => !step.isInsideHandler || (step.isInFanOut && cutsFanOuts);
-  return (peer === undefined ? steps.filter(isDistinct) : steps).flatMap((step) => {
+  const candidates = peer === undefined ? steps.filter(isDistinct) : steps;
+  // A crash damages what is half written. A graceful stop meets a handler that waits, so each kind of step is basic.
+  const basic = injection.cause.isGraceful ? firstOfEachKind(candidates) : candidates.filter(({ isBasic }) => isBasic);
+  return candidates.flatMap((step) => {
     const subject = isRepeatable(injection) ? atStep(injection.subject, step, system) : undefined;
     if (subject === undefined) return [];
     const label = isOfOneProgram ? step.label : `${step.program}/${step.label}`;
-    return { label, isAtBasicStep: isOfOneProgram && step.isBasic === true, step, aimed: { ...injection, subject } };
+    return { label, isAtBasicStep: isOfOneProgram && basic.includes(step), step, aimed: { ...injection, subject } };
   });
 }
 

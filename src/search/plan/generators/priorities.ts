@@ -27,7 +27,7 @@ export interface Priority {
    * - `each-program`: the first test for each program;
    * - `all-at-once`: the first test that hits a group such as all servers, or else the first test;
    * - `basic-steps`: the tests whose fault is triggered by a program's most important sends and disk calls
-   *   (`Step.isBasic`).
+   *   (`Step.isBasic`), or for a graceful stop by its first step of each kind.
    * If unset, the row only gives the kind's position among the tests that follow the smoke tests.
    */
   readonly smoke?: number | 'all' | 'each-program' | 'all-at-once' | 'basic-steps';
@@ -68,6 +68,7 @@ const firstRound: readonly Priority[] = [
   { kind: 'line-breaks', smoke: 'each-program' },
   { kind: 'races', smoke: 'all' },
   { kind: 'races-with-a-backlog', smoke: 1 },
+  { kind: 'races-at-the-start', smoke: 'all' },
   { kind: 'all-send-at-once', smoke: 'each-program' },
   { kind: 'growing-silences', smoke: 'each-program' },
   { kind: 'all-send-at-once+changes', smoke: 1 },
@@ -98,6 +99,7 @@ const firstRound: readonly Priority[] = [
 
   { kind: 'runs-commands', smoke: 'each-program' },
   { kind: 'is-deployed', smoke: 'each-program' },
+  { kind: 'is-deployed-at-each-step', smoke: 'basic-steps' },
   { kind: 'is-upgraded', smoke: 'each-program' },
 
   { kind: 'connection-is-reset', smoke: 'each-program' },

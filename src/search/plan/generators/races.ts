@@ -3,8 +3,10 @@
  * `run/script/races` finds the steps while the test runs.
  */
 
+import { groupBy, itemAt } from '../../../base/lists.ts';
 import { healthySkewUs } from '../../../scenario/fault-classes.ts';
 import { isJoin, type RaceOperation, type RaceOperationKind, type RacePlan } from '../../../scenario/race.ts';
+import type { ProfiledNode } from '../profile.ts';
 import { type Context, defineTraffic } from './define.ts';
 import type { ProfiledSystem } from './system.ts';
 
@@ -137,6 +139,62 @@ function writeRace(
   script.race({ first, second, sender, offline: mayGoOffline(system), sample: sampleSizeOf(system), ...shape });
 }
 
+/**
+ * The turns of the event loop at which the second message of a run joins the first. In turn 2, the first request has just
+ * begun its work. Each turn needs a run of its own, so the numbers double.
+ */
+const turnsAtTheStart = [2, 4, 8, 16, 32];
+
+/** A held turn waits for half of this time, and the second request arrives meanwhile. */
+const turnHoldUs = 200_000;
+
+interface StartVariant extends RaceVariant {
+  readonly program: string;
+  readonly turn: number;
+}
+
+/**
+ * Only a server in the Node guest has turns. The busiest of them is always held at the first turn of the list. All other
+ * turns are held only if the program has shown that much deferred work.
+ */
+function variantsAtTheStart(system: ProfiledSystem): readonly StartVariant[] {
+  const hasTurns = ({ program, isClient }: ProfiledNode) =>
+    !isClient && system.scenario.programs?.find(({ name }) => name === program)?.run !== undefined;
+  const programs = groupBy(system.profile.nodes.filter(hasTurns), ({ program }) => program);
+  const holds = programs.flatMap((instances, place) => {
+    const { program } = itemAt(instances, 0);
+    const minTurn = place === 0 ? itemAt(turnsAtTheStart, 0) : 0;
+    const lastTurn = Math.max(minTurn, ...instances.map(({ turnsInRow }) => turnsInRow));
+    return turnsAtTheStart.filter((turn) => turn <= lastTurn).map((turn) => ({ program, turn }));
+  });
+  return variantsOf(system, ['send', 'send', ['near']]).flatMap((pair) =>
+    holds.map(({ program, turn }) => ({ ...pair, label: `${program}/turn-${turn}`, program, turn })),
+  );
+}
+
+/**
+ * The first message takes paths that no later one takes: it may create its room, or start a pool of workers. A run has
+ * only one first message, so no earlier round can list its steps, and each test holds one turn by its number.
+ * More messages in that time would not replace more tests, because an early one changes the path of the first.
+ */
+function writeRaceAtTheStart({ script, system, parameters }: Context, variant: StartVariant): void {
+  const { first, second, program, turn } = variant;
+  const sendOf = ({ client, room }: RaceOperation) => script.send([{ client, room }], { isUnderLoad: true });
+  const target = system.instancesOf(program);
+  script.needsEmptyHistory = true;
+  // The turns of the logins must not count.
+  script.wait(parameters.outageUs);
+  script.optional(() =>
+    script.fault({ verb: 'hold', target, 'waits-for': 'turn', step: turn, within: turnHoldUs, forUs: turnHoldUs }),
+  );
+  script.wait(1);
+  sendOf(first);
+  script.wait(turnHoldUs / 4);
+  sendOf(second);
+  script.until('delivered');
+  script.talk(system.oneSender);
+}
+
 /** `Gaps` already names the operations that no client implements, and the user has chosen the fault classes. */
 export function omittedRaces(system: ProfiledSystem): readonly string[] {
   if (!system.allows('disconnects')) return [];
@@ -160,6 +218,13 @@ export const races = [
     seededBug: 'a long catch-up fetches a further page, and misses the messages of that time',
     variants: (system) => variantsOf(system, ['join', 'send', ['near']]),
     write: (context, variant) => writeRace(context, variant, { steps: 'all', backlog, locks: false }),
+  }),
+
+  defineTraffic({
+    name: 'races-at-the-start',
+    seededBug: "two workers take one job if it arrives while a room's first message starts them",
+    variants: variantsAtTheStart,
+    write: writeRaceAtTheStart,
   }),
 
   defineTraffic({
