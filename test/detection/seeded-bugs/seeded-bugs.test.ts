@@ -26,6 +26,7 @@ const seededBugs: Readonly<Record<string, SeededBug>> = {
   'rooms-with-similar-names': { in: 'rooms-with-similar-names', finds: 'unexpected' },
   races: { in: 'races/join-c1/send-c2', finds: 'not-delivered' },
   'races-with-a-backlog': { in: 'races-with-a-backlog', finds: 'not-delivered' },
+  'races-at-the-start': { in: 'races-at-the-start', finds: 'duplicated', shape: 'embedded-queue' },
   'races-at-other-steps': { in: 'races-at-other-steps/join-c1/send-c2', finds: 'not-delivered' },
   'all-send-at-once': { in: 'all-send-at-once', finds: 'unexpected' },
   'hard-texts': { in: 'hard-texts', finds: 'altered' },
@@ -166,17 +167,42 @@ it.each([
   expect(system.run(tests, { mistake, hasFinalCrash: false }).findings.map((each) => each.kind)).toContain(kind);
 });
 
+const coldStarts = {
+  down: 'is-down-in-a-cold-start/store/quiet',
+  splitOff: 'is-split-off-in-a-cold-start/server/quiet',
+};
+
 it.each([
-  ['cached', 'is-down-in-a-cold-start/store/quiet'],
-  ['reliable-store', 'is-split-off-in-a-cold-start/server/quiet'],
+  ['cached', coldStarts.down],
+  ['reliable-store', coldStarts.splitOff],
+  // Here a crash of the store excuses the loss.
+  ['not-persisted', coldStarts.splitOff],
 ] as const)(
   'the smoke tests of the %s system have the cold start %s, which exposes an overwritten room',
   (shape, test) => {
     const system = systemOf(shape);
-    expect(system.testsOf('smoke').filter((name) => name.includes('cold-start'))).toEqual([test]);
+    expect(system.testsOf('smoke')).toContain(test);
     const { findings } = system.run([test], { mistake: 'overwrites-the-room' });
     expect(findings.map(({ kind }) => kind)).toContain('lost');
     expect(system.run([test]).verdict).toBe('passed');
+  },
+);
+
+it.each([
+  ['deployed-queue', 'is-deployed-at-each-step/worker', 'stops-without-saving', 'duplicated'],
+  ['queue', 'crashes-before-a-hop/worker/answer-of-broker', 'saves-past-a-job', 'lost'],
+  ['embedded-queue', 'races-at-the-start/worker/turn-16', 'races-at-the-start', 'duplicated'],
+] as const)(
+  'the smoke tests of the %s system have %s, which exposes %s with each seed',
+  (shape, prefix, mistake, kind) => {
+    const system = systemOf(shape);
+    const tests = system.testsOf('smoke').filter((name) => name.startsWith(prefix));
+    expect(tests).toHaveLength(1);
+    for (const seed of [1, 2, 3]) {
+      const { findings } = system.run(tests, { mistake, seed, hasFinalCrash: false });
+      expect(findings.map((each) => each.kind)).toContain(kind);
+      expect(system.run(tests, { seed })).toMatchObject({ verdict: 'passed', questions: [] });
+    }
   },
 );
 

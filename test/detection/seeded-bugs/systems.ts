@@ -35,16 +35,42 @@ export const forms = {
 
 export type Form = keyof typeof forms;
 
-export const shapes = ['plain', 'virtual-users', 'compacting', 'pairs', 'editable', 'page', 'cached'] as const;
+/** The systems besides `chat/`: the file, the program that makes the mistake, and the changes, as for `--set`. */
+const others = {
+  editable: ['editable-chat/tutti.yaml', 'server'],
+  page: ['page-chat/tutti.yaml', 'server'],
+  cached: ['cached-chat/tutti.yaml', 'server'],
+  'reliable-store': ['cached-chat/tutti.yaml', 'server', 'programs.store.reliable=true'],
+  'not-persisted': ['cached-chat/tutti.yaml', 'server', 'guarantees.persisted=false', 'guarantees.history=all'],
+  queue: ['queue/tutti.yaml', 'worker'],
+  'deployed-queue': ['queue/tutti.yaml', 'worker', 'chaos=[deploys]', 'guarantees.delivery=exactly-once'],
+  'embedded-queue': ['queue/embedded.yaml', 'worker'],
+} as const;
 
-export type Shape = (typeof shapes)[number] | 'reliable-store';
+/** The shapes that have the seeded bug of a generator. */
+export const shapes = [
+  'plain',
+  'virtual-users',
+  'compacting',
+  'pairs',
+  'editable',
+  'page',
+  'cached',
+  'embedded-queue',
+] as const;
+
+export type Shape = keyof typeof chats | keyof typeof others;
+
+function isOther(shape: Shape | Form): shape is keyof typeof others {
+  return shape in others;
+}
 
 function prepare(shape: Shape | Form, mistake?: string) {
-  const ofServer = mistake === undefined ? [] : [`programs.server.env.MISTAKE=${mistake}`];
-  if (shape === 'editable' || shape === 'page' || shape === 'cached')
-    return prepareScenario(fileOf(`${shape}-chat/tutti.yaml`), { set: ofServer });
-  if (shape === 'reliable-store')
-    return prepareScenario(fileOf('cached-chat/tutti.yaml'), { set: [...ofServer, 'programs.store.reliable=true'] });
+  if (isOther(shape)) {
+    const [file, program, ...changes] = others[shape];
+    const planted = mistake === undefined ? [] : [`programs.${program}.env.MISTAKE=${mistake}`];
+    return prepareScenario(fileOf(file), { set: [...changes, ...planted] });
+  }
   const programs = mistake === undefined ? [] : ['store', 'front', 'client'];
   const set = [...{ ...chats, ...forms }[shape], ...programs.map((name) => `programs.${name}.env.MISTAKE=${mistake}`)];
   return prepareScenario(fileOf('chat/tutti.yaml'), { set });
