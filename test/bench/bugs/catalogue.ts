@@ -57,6 +57,25 @@ const packages: readonly Bug[] = [
     only: withoutRestarts,
   },
   {
+    name: 'embedded-queue-53',
+    reference: 'https://github.com/hajipy/embedded-queue/issues/53',
+    checks: checksOf('duplicated'),
+    only: [],
+  },
+  {
+    name: 'hocuspocus-382',
+    reference: 'https://github.com/ueberdosis/hocuspocus/issues/382',
+    fixed: fixedIn('server'),
+    checks: checksOf('lost', 'not-delivered'),
+  },
+  {
+    name: 'telegraf-851',
+    reference: 'https://github.com/telegraf/telegraf/issues/851',
+    fixed: fixedIn('bot'),
+    checks: checksOf('duplicated'),
+    only: ['deploys'],
+  },
+  {
     name: 'eventsource-89',
     reference: 'https://github.com/EventSource/eventsource/issues/89',
     fixed: fixedIn('client'),
