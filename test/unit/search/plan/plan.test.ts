@@ -19,7 +19,8 @@ function runWith(kind: string, keys: object = {}): readonly string[] | undefined
 }
 
 it('tests without faults share a run, and no test follows the load, which may reach a rate limit', () => {
-  expect(runWith('all-send-at-once')).toEqual(['hard-texts', 'line-breaks', 'growing-silences', 'all-send-at-once']);
+  const inOrder = ['races-at-the-start', 'hard-texts', 'line-breaks', 'growing-silences', 'all-send-at-once'];
+  expect(runWith('all-send-at-once')).toEqual(inOrder);
 });
 
 it('only the races have holds and skewed clocks', () => {
