@@ -56,7 +56,7 @@ describe('the smoke tests', () => {
     expect(counters.bounds.messageBytes).toBeGreaterThanOrEqual(1_100_000);
     expect(counters.bounds.offlineUs).toBeGreaterThanOrEqual(3_600e6);
     expect(reachedLines(counters)[0]).toMatch(
-      /^samples up to [\d,]+ members, [\d,]+ rooms, [\d,]+ missed messages, .* and \d+[hd] offline; together \d+ members and /,
+      /^samples up to [\d,]+ members, [\d,]+ rooms, [\d,]+ missed messages, .* and \d+[hd] offline; together \d+ [a-z ]+ and \d+/,
     );
   });
 });
