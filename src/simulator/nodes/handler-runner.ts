@@ -12,6 +12,7 @@ import { dropJobs, runJobs } from '../runtime/jobs.ts';
 import { running } from '../runtime/scope.ts';
 import { BannedCall, guard, HostMisuse, recordContractViolation, withPackage } from '../sandbox/guard.ts';
 import { describeThrown } from '../sandbox/stack-trace.ts';
+import { noteHandlerStart } from '../sandbox/time-limit.ts';
 import { tabFaults } from '../tab-faults.ts';
 import { CrashPoints, type DueFault } from './crash-points.ts';
 import { type Machine, OutOfResources } from './machine.ts';
@@ -66,6 +67,7 @@ export class HandlerRunner {
   }
 
   #call(node: SimNode, what: string, name: string, handler: () => unknown): DueFault | undefined {
+    noteHandlerStart();
     this.#node = node;
     this.#handled = what;
     this.#name = name;

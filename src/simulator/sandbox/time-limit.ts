@@ -35,6 +35,14 @@ const clockInterval = 64;
  */
 let isSeekingSlowCall = false;
 
+/** The CPU time at the latest `noteHandlerStart`. */
+let handlerStartMs = Number.NEGATIVE_INFINITY;
+
+/** One step of a batch may call many handlers, such as the boots of all nodes. Each of them has its own limit. */
+export function noteHandlerStart(): void {
+  if (isSeekingSlowCall) handlerStartMs = cpuClock.read();
+}
+
 /** Whether `shareWatchdog` is running. */
 let isShared = false;
 
@@ -44,11 +52,11 @@ let isShared = false;
  */
 export class Starved extends Error {
   override readonly name = 'Starved';
-  readonly wasBusy: boolean;
+  readonly needsMoreTime: boolean;
 
-  constructor(wasBusy: boolean) {
+  constructor(needsMoreTime: boolean) {
     super();
-    this.wasBusy = wasBusy;
+    this.needsMoreTime = needsMoreTime;
   }
 }
 
@@ -70,7 +78,7 @@ export function retryOnSpuriousTimeout<Value>(callback: () => Value): Value {
         return callback();
       } catch (error) {
         if (!(error instanceof Starved)) throw error;
-        if (error.wasBusy) timeoutFactor *= 2;
+        if (error.needsMoreTime) timeoutFactor *= 2;
         else isSeekingSlowCall = true;
       }
     }
@@ -122,8 +130,9 @@ export function runWithTimeLimit(
   const isDone = runInScript(() => batch(isOver), hasTimeout ? allowedMs * timeoutFactor : longestMs);
   debugHooks?.setTimeLimit(0);
   if (isDone) return 'done';
-  const wasBusy = cpuClock.read() - cpuStartMs < allowedMs;
-  if (wasBusy || (events > 0 && interval > 1)) throw new Starved(wasBusy);
+  const cpuEndMs = cpuClock.read();
+  const needsMoreTime = cpuEndMs - cpuStartMs < allowedMs || cpuEndMs - handlerStartMs < ms;
+  if (needsMoreTime || (events > 0 && interval > 1)) throw new Starved(needsMoreTime);
   return 'timed-out';
 }
 

@@ -5,6 +5,7 @@ import { prepareScenario } from '../../../src/api/inputs.ts';
 import { defineProtocol } from '../../../src/contract/index.ts';
 import { runCase } from '../../../src/run/index.ts';
 import { protocolSystem } from '../../../src/run/setup/protocol-system.ts';
+import { cpuClock } from '../../../src/simulator/sandbox/time-limit.ts';
 import { statedOptions, withCode } from '../../support/run-options.ts';
 
 const optionsOf = (scenario: object) => statedOptions(prepareScenario(scenario, {}));
@@ -35,4 +36,18 @@ it('an endless handler in the first batch is blamed, and its change of a built-i
   const { findings } = runCase(withCode(options, protocolSystem(protocol))).result;
   expect(Math.hypot).toBe(original);
   expect(findings.map(({ check }) => check)).toContain('limit-exceeded');
+});
+
+it('the boots of all nodes may together take longer than one handler', () => {
+  const protocol = defineProtocol({
+    name: 'slow-starter',
+    peer() {
+      const endMs = cpuClock.read() + 20;
+      while (cpuClock.read() < endMs);
+      return { broadcast() {}, receive() {} };
+    },
+  });
+  const options = optionsOf({ protocol: 'best-effort', topology: { clients: 40 }, limits: { handler: '300ms' } });
+  const { findings } = runCase(withCode(options, protocolSystem(protocol))).result;
+  expect(findings.map(({ check }) => check)).not.toContain('limit-exceeded');
 });
