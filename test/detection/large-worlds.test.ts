@@ -74,6 +74,11 @@ describe('large worlds', () => {
     expect(bounds.missedMessages).toBeGreaterThanOrEqual(70);
   });
 
+  it('refuse a seed whose size the scenario does not allow', () => {
+    const run = () => simulate({ ...board, topology: { retention: 20 }, seed: '1-members-18-missed-70' });
+    expect(run).toThrow('does not allow 18 members and 70 messages in a row');
+  });
+
   it('keep the stated members of a room in a burst of many senders', () => {
     const run = simulate({ ...board, topology: { members: 2 }, seed: '100-senders-18' });
     expect(run.bounds).toMatchObject({ clients: 18, members: 2 });

@@ -86,8 +86,7 @@ function inLargerWorld(given: Case, system: PreparedScenario): readonly HarderCa
   const higher = found
     .filter(({ size, count }) => count < topOf(size, system))
     .map(({ size, count }) => withCount(found, { size, count: Math.min(4 * count, topOf(size, system)) }));
-  const isAllowed = (rung: Rung) => rung.every(({ size, count }) => count <= topOf(size, system));
-  return [found, ...higher].filter(isAllowed).flatMap((rung) => {
+  return [found, ...higher].flatMap((rung) => {
     const larger = chaosOf(system).resized(given, rung);
     return larger === undefined ? [] : { change: describeRung(rung), case: larger, rung };
   });

@@ -15,7 +15,7 @@ import { isAllowed } from '../model.ts';
 import type { Script, Sender } from '../script.ts';
 import { withTest } from '../script-phases.ts';
 import { largeScriptOf } from './large-script.ts';
-import { countIn, describeRung, type LargeSeed, type LargeSize, type Rung, seedOfRung } from './large-sizes.ts';
+import { countIn, describeRung, type LargeSeed, type LargeSize, type Rung, seedOfRung, topOf } from './large-sizes.ts';
 import type { ProtocolProfile } from './profile.ts';
 import { smallCluster } from './small-worlds.ts';
 import { timeLimitsOf } from './world.ts';
@@ -39,6 +39,7 @@ const maxUsualBytes = 500;
  * @throws EndOfLadder if there is no such world.
  */
 export function largeWorld(input: ChaosInput, seed: LargeSeed, rung = seed.rung): Case {
+  if (rung.some(({ size, count }) => count > topOf(size, input))) throw new EndOfLadder(rung);
   // The costs of two rungs predict that of the next, so all rungs of a ladder have the same cluster and shape.
   const ofLadder = RandomStream.ofSeed(seed.ladderSeed).fork('ladder');
   const random = RandomStream.ofSeed(seedOfRung(seed.ladderSeed, seed.rung));
