@@ -1,8 +1,9 @@
 /**
  * The run that this thread is executing, for a user who watches or interrupts a command. A command also makes runs that
  * it does not ask for itself, such as a profile or a repetition, and each of them may be the slow one. A signal aborts a
- * run without unwinding its stack, so no result or exception could bring its state to the command.
+ * run, mostly without unwinding its stack, so no result or exception could bring its state to the command.
  */
+import { Interrupted } from '../base/platform/platform.ts';
 import type { TraceEntry } from '../simulator/index.ts';
 import type { Progress, RunOptions } from './options.ts';
 
@@ -24,10 +25,14 @@ let watcher: Watcher | undefined;
 
 export function whileInProgress<Value>(run: RunInProgress, execute: () => Value): Value {
   current = run;
+  let isAborted = false;
   try {
     return execute();
+  } catch (error) {
+    isAborted = error instanceof Interrupted;
+    throw error;
   } finally {
-    current = undefined;
+    if (!isAborted) current = undefined;
   }
 }
 

@@ -51,6 +51,7 @@ const exemptions: readonly Exemption[] = [
   exempt('src/simulator/runtime/modules.ts', 'Reflect.ownKeys', 'finds those globals, in any order'),
   exempt('src/simulator/runtime/modules.ts', 'Object.entries', 'lists the helpers of the compiler, in any order'),
   exempt('src/simulator/sandbox/time-limit.ts', 'performance', 'ends a batch of events; no run depends on where'),
+  exempt('src/base/platform/abortable.ts', 'prints or exits: process.exit', 'completes the end of a worker thread'),
   exempt('src/simulator/sandbox/builtins.ts', 'globalThis', 'undoes changes of what all code shares'),
   exempt('src/simulator/sandbox/builtins.ts', 'process', 'undoes changes of how the program ends'),
   ...['stdout', 'stderr', 'exitCode'].map((name) =>

@@ -8,10 +8,12 @@ export interface Platform {
   readonly paths: SourcePaths;
   readonly heap?: Heap;
   /**
-   * Returns false if it has aborted the callback, which then skips its `catch` and `finally`. Without this member, the
-   * owner of the thread must end an endless handler.
+   * Aborts the callback after this much wall time. The callback must not throw. Without this member, the owner of the
+   * thread must end an endless handler.
    */
-  readonly runAbortable?: (callback: () => void, abort: Abort) => boolean;
+  readonly runWithTimeout?: (callback: () => void, timeoutMs: number | undefined) => void;
+  /** Returns false if SIGINT has aborted the callback. */
+  readonly runUntilSigint?: (callback: () => void) => boolean;
   /** Reports each new promise, until the result is called. */
   readonly watchPromises?: (onCreated: (promise: unknown) => void) => () => void;
   /** Built-in modules, such as `node:fs`. `syncExports` passes replaced functions on to their importers. */
@@ -22,6 +24,11 @@ export interface Platform {
     Pick<typeof minizlib, 'BrotliDecompress' | 'Gunzip' | 'Inflate' | 'InflateRaw'>;
 }
 
+/** SIGINT has aborted the callback of `runWithTimeout`. `runUntilSigint` catches this error. */
+export class Interrupted extends Error {
+  override readonly name = 'Interrupted';
+}
+
 /** The memory of one thread. */
 export interface Heap {
   readonly limitBytes: number;
@@ -29,9 +36,6 @@ export interface Heap {
   usedBytes(): number;
   collectGarbage(): void;
 }
-
-/** `timeout` is wall time in milliseconds. */
-export type Abort = { readonly timeout: number } | { readonly breakOnSigint: true };
 
 /** The files that stack traces name. */
 interface SourcePaths {

@@ -30,8 +30,8 @@ export function runUserCode<Value>(callback: () => Value, limitMs: number): User
 }
 
 /**
- * Runs code of tutti that calls protocol code several times, with one watchdog thread for all those calls. One thread
- * takes a tenth of a short run.
+ * Runs code of tutti that calls protocol code several times, with one watchdog for all those calls. Each watchdog takes
+ * 3% of a short run.
  */
 export function underOneWatchdog<Value>(steps: (isOver: () => boolean) => Value, limitMs: number): Value {
   let value: Value | undefined;

@@ -1,6 +1,6 @@
 /**
- * Aborts protocol code that does not return. JavaScript cannot interrupt itself, but the platform can abort a script after
- * a wall-clock timeout. So events are handled in batches, each called from a script. Aborted code skips its `catch` and
+ * Aborts protocol code that does not return. The platform can abort a call after a wall-clock timeout, which is
+ * the watchdog. So events are handled in batches, each in one such call. Aborted code skips its `catch` and
  * `finally`. If it got too little CPU time before the timeout, the whole run is retried. SIGINT can abort a whole run
  * in the same way.
  */
@@ -23,6 +23,9 @@ const batchMs = 50;
 /** The timeout as a multiple of the CPU time limit. Above 1, because no thread has a CPU to itself. */
 const minTimeoutFactor = 1.25;
 let timeoutFactor = minTimeoutFactor;
+
+/** Each watchdog keeps some memory until its timeout, also after its batch. A longer handler gets its time in a retry. */
+const longestFirstTimeoutMs = 60_000;
 
 /**
  * A batch reads the clock only once per this many events, because a read takes half as long as an event.
@@ -97,8 +100,8 @@ export function handlerLimitMs(): number {
 
 /**
  * Runs a batch of handlers. Each may take `ms` milliseconds of CPU time, at least 1. The batch must return as soon as
- * `isOver()` is true. Its errors are rethrown, and the guard is off afterwards. The watchdog is a new thread,
- * which costs 50 to 200 microseconds. Must not be nested. With `enforcesOwnLimit` there is no timeout: the handlers wait for other threads, and limit those.
+ * `isOver()` is true. Its errors are rethrown, and the guard is off afterwards. Must not be nested. With
+ * `enforcesOwnLimit` there is no timeout: the handlers wait for other threads, and limit those.
  *
  * @returns `timed-out` if a handler exceeded its limit and was aborted.
  * @throws Starved if a timeout cannot be attributed to one handler: call this within `retryOnSpuriousTimeout`.
@@ -127,7 +130,8 @@ export function runWithTimeLimit(
     }
   }
   debugHooks?.setTimeLimit(enforcesOwnLimit ? 0 : allowedMs);
-  const isDone = runInScript(() => batch(isOver), hasTimeout ? allowedMs * timeoutFactor : longestMs);
+  const timeoutMs = Math.min(allowedMs, longestFirstTimeoutMs) * timeoutFactor;
+  const isDone = runBatch(() => batch(isOver), hasTimeout ? timeoutMs : undefined);
   debugHooks?.setTimeLimit(0);
   if (isDone) return 'done';
   const cpuEndMs = cpuClock.read();
@@ -154,11 +158,8 @@ export function shareWatchdog(steps: (isOver: () => boolean) => void, ms: number
   else if (runWithTimeLimit(batch, ms) === 'timed-out') throw new Starved(false);
 }
 
-/** The longest timeout of a script: 24 days. */
-const longestMs = 2 ** 31 - 1;
-
 /** Returns whether the code finished within this wall-clock time. */
-function runInScript(callback: () => void, realMs: number): boolean {
+function runBatch(callback: () => void, realMs: number | undefined): boolean {
   let ended: 'threw' | 'done' | undefined;
   let thrown: unknown;
   const run = () => {
@@ -174,8 +175,8 @@ function runInScript(callback: () => void, realMs: number): boolean {
   guard.isRecording = true;
   try {
     // The limit may pass after the batch has ended and before the call has. Then `ended` is set.
-    if (platform.runAbortable === undefined) run();
-    else platform.runAbortable(run, { timeout: Math.min(longestMs, Math.ceil(realMs)) });
+    if (platform.runWithTimeout === undefined) run();
+    else platform.runWithTimeout(run, realMs);
   } finally {
     endBatch();
   }
@@ -192,8 +193,8 @@ export function runInterruptible<Value>(callback: () => Value): { readonly value
   const run = () => {
     returned = { value: callback() };
   };
-  const runAbortable = defined(platform.runAbortable, 'a platform with signals');
-  if (runAbortable(run, { breakOnSigint: true })) return returned;
+  const runUntilSigint = defined(platform.runUntilSigint, 'a platform with signals');
+  if (runUntilSigint(run)) return returned;
   // The code was ended without its `finally`.
   endBatch();
   isRetrying = false;

@@ -1,5 +1,5 @@
 /** After a timeout, a process shares no watchdog any more. So these tests have their own, and their order matters. */
-import { Script } from 'node:vm';
+import { Session } from 'node:inspector';
 import { expect, it, vi } from 'vitest';
 import { prepareScenario } from '../../../src/api/inputs.ts';
 import { defineProtocol } from '../../../src/contract/index.ts';
@@ -12,12 +12,13 @@ const optionsOf = (scenario: object) => statedOptions(prepareScenario(scenario, 
 
 it('a run with a layout, disk readers and a mutant needs no watchdog for each of them', () => {
   const options = optionsOf({ protocol: 'raft-chat', mutant: 'ack-before-sync', workload: { broadcasts: 1 } });
-  const scripts = vi.spyOn(Script.prototype, 'runInThisContext');
+  const timeouts = vi.spyOn(Session.prototype, 'post');
   let batches = 0;
   runCase({ ...options, onProgress: () => void batches++ });
   // The final check of the three disk readers needs one more, and at most three on a busy machine.
-  expect(scripts.mock.calls.length - batches).toBeLessThanOrEqual(3);
-  scripts.mockRestore();
+  expect(timeouts).toHaveBeenCalled();
+  expect(timeouts.mock.calls.length - batches).toBeLessThanOrEqual(3);
+  timeouts.mockRestore();
 });
 
 it('an endless handler in the first batch is blamed, and its change of a built-in is undone', () => {

@@ -89,16 +89,6 @@ describe('runWithTimeLimit', () => {
     expect(runToEnd(endless, 20)).toBe('timed-out');
     expect(guard.isGuarding).toBe(false);
   });
-
-  it('leaves nothing behind among the globals', () => {
-    const symbols = () => Object.getOwnPropertySymbols(globalThis).map(String);
-    let during: readonly string[] = [];
-    runWithTimeLimit(() => {
-      during = symbols();
-    }, ampleMs);
-    expect(during.filter((name) => name.includes('tutti'))).toHaveLength(1);
-    expect(symbols().filter((name) => name.includes('tutti'))).toEqual([]);
-  });
 });
 
 describe('retryOnSpuriousTimeout', () => {
@@ -137,7 +127,6 @@ describe('runInterruptible', () => {
   });
 
   it.runIf(!isWindows && isMainThread)('is ended by an interrupt whatever it is at, and leaves nothing behind', () => {
-    const symbols = () => Object.getOwnPropertySymbols(globalThis).map(String);
     const batch = () => {
       process.kill(pid, 'SIGINT');
       guard.isGuarding = true;
@@ -145,7 +134,6 @@ describe('runInterruptible', () => {
     };
     expect(runInterruptible(() => runWithTimeLimit(batch, ampleMs))).toBe(undefined);
     expect([guard.isGuarding, guard.isRecording]).toEqual([false, false]);
-    expect(symbols().filter((name) => name.includes('tutti'))).toEqual([]);
     expect(runWithTimeLimit(() => undefined, ampleMs)).toBe('done');
   });
 });
