@@ -107,7 +107,6 @@ export function defineProtocol<Packet extends AnyPacket>(
   if ('layout' in definition) throw new TypeError('a protocol has either `peer` or `layout`, not both');
   const { peer, commands = {}, mutants, ...declarations } = definition;
   const layout = (topology: Topology) => layoutOfPeers(topology, peer, definition.tiers);
-  layoutsOfPeers.add(layout);
   return {
     ...declarations,
     topologyOptions: [],
@@ -117,13 +116,6 @@ export function defineProtocol<Packet extends AnyPacket>(
     layout,
     ...(mutants && { mutants: mutantsOf(definition) }),
   };
-}
-
-const layoutsOfPeers = new WeakSet<object>();
-
-/** Whether `defineProtocol` has made the protocol's `layout`, which then reads only the user's `tiers`. */
-export function hasLayoutOfPeers({ layout, diskReader }: Protocol): boolean {
-  return layoutsOfPeers.has(layout) && diskReader === undefined;
 }
 
 function mutantsOf<Packet extends AnyPacket>({

@@ -86,8 +86,6 @@ export interface SystemUnderTest extends Declarations {
   isCrash(check: string): boolean;
   /** The system for one execution, without state from earlier ones. @throws SetupError */
   instantiate(options: InstanceOptions): SystemUnderTest;
-  /** Whether `layout` calls no code of the user, unless the topology has tiers. */
-  readonly hasOwnLayout?: boolean;
   /** Each execution calls this once, so the result may hold state of the run. */
   layout(topology: SystemTopology, needMachines?: NeededMachines): SystemLayout;
 }

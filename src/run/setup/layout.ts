@@ -307,11 +307,8 @@ function requireNode(layout: Layout, name: string, path: readonly (string | numb
 
 /** Calls the system's code to get its nodes, their initial files and their disk readers. */
 function callLayout(system: SystemUnderTest, topology: Topology, timeLimitMs: number, needMachines?: NeededMachines) {
-  // The sandbox compares the built-ins, which takes 4% of a short run.
-  const isOwn = system.hasOwnLayout && Object.keys(topology.tiers).length === 0;
-  const call: typeof callUserCode = isOwn ? (code) => ({ value: code(), contractViolations: [] }) : callUserCode;
   try {
-    return call(() => {
+    return callUserCode(() => {
       const layout = system.layout(topology, needMachines);
       const initialFiles = layout.nodes.map((node) => node.initialFiles?.());
       const readers = layout.nodes.map((_, index) => layout.newDiskReader?.(index + 1));

@@ -9,7 +9,6 @@ import {
   roles,
   type Topology,
 } from '../../contract/index.ts';
-import { hasLayoutOfPeers } from '../../contract/peers.ts';
 import { didYouMean } from '../../scenario/values/wording.ts';
 import {
   type InstanceOptions,
@@ -73,7 +72,6 @@ export function protocolSystem(protocol: Protocol, module: ProtocolOrigin = {}):
     violationsAtLoad: contractViolations,
     isUncompiled: reloadProtocol === undefined && contractViolations.length === 0,
     hasSources: module.newSourceFinder !== undefined,
-    hasOwnLayout: hasLayoutOfPeers(instance),
     instantiate,
     layout(topology) {
       const nodes = checkedNodes(instance.layout(topology));
