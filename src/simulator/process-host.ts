@@ -363,8 +363,7 @@ export class ProcessHost implements Host<AnyPacket>, Observer, CodeScope, ScopeP
   ): boolean {
     if (!this.#countReport(name)) return false;
     if (!isValid) return this.#reject(name, [room, position, message]);
-    const { log } = this.#parts;
-    if (log.reader !== undefined) log.trace({ what: 'observe', name, detail: [room, position, message] }, this.id);
+    this.#parts.log.traceMessage(name, this.id, room, position, message);
     return true;
   }
 

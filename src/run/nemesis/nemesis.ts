@@ -28,7 +28,7 @@ import {
 import { Adversary, type AdversaryOptions } from './adversary/adversary.ts';
 import { type ChosenFault, ChosenFaults } from './chosen-faults.ts';
 import { LastInMicrosecond } from './last-in-microsecond.ts';
-import { CrashPointNames, type EventNames, Triggers } from './triggers.ts';
+import { CrashPointNames, type EventNames, type Trigger, Triggers } from './triggers.ts';
 
 /** A fault that was injected. It caused the events numbered from `after` (exclusive) to `until` (inclusive). */
 export interface InjectedFault {
@@ -47,12 +47,6 @@ export interface InjectedFault {
  * follow any other event too, such as a timer or a boot, and then waits until that handler has returned.
  */
 const awaitableKinds = new Set<TriggerEvent['what']>(['receive', 'corrupt', 'disk', 'send', 'socket', 'observe']);
-
-/** The event that triggered a fault. */
-interface Trigger {
-  readonly name: string;
-  readonly entry: TriggerEvent;
-}
 
 interface Period {
   readonly startUs: number;
@@ -135,7 +129,12 @@ export class Nemesis {
     this.#context = new FaultContext(options, () => this.onChange());
     this.#chaosEndUs = options.chaosEndUs;
     this.#faultCounts = rules.map(() => 0);
-    this.#triggers = new Triggers(rules, (target, node) => this.matchesTarget(target, node), options.sendsBytes);
+    this.#triggers = new Triggers(rules, {
+      matchesTarget: (target, node) => this.matchesTarget(target, node),
+      sendsBytes: options.sendsBytes,
+      originOf: (rule) => this.#periods.get(rule)?.startUs,
+      onTrigger: (trigger, rule, nth) => this.#onTriggered(trigger, rule, nth),
+    });
     this.#eventNames = options.eventNames;
     this.#translate = options.translate;
     this.#watchesStartup = rules.some(({ isInStartup }) => isInStartup);
@@ -322,15 +321,10 @@ export class Nemesis {
     // Save this event's name first: injecting a fault causes newer events.
     const name = this.#eventNames?.latest ?? '';
     const recordedName = this.#translate?.(name, this.#eventNames?.latestSeries ?? '') ?? name;
-    if (this.#triggers.awaits(entry)) this.#matchTriggers({ name, entry });
+    this.#triggers.onEvent(entry, name);
     if (this.#waiting.size === 0) return;
     for (const { rule, nth, delayUs } of this.#waiting.get(recordedName) ?? [])
       this.#onFaultDue({ name, entry }, rule, nth, delayUs);
-  }
-
-  #matchTriggers(trigger: Trigger): void {
-    const startOf = (rule: number) => this.#periods.get(rule)?.startUs;
-    this.#triggers.onEvent(trigger.entry, (rule, nth) => this.#onTriggered(trigger, rule, nth), startOf);
   }
 
   /** Whether a rule of the workload with `after`, and without `until`, has not injected all its faults yet. */

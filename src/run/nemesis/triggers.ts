@@ -15,8 +15,20 @@ import {
 import { type EventPattern, type FaultRule, triggerEventsOf } from '../../scenario/index.ts';
 import type { CrashPoint, TraceEntry } from '../../simulator/index.ts';
 
-/** The rule with index `rule` is triggered for the `nth` time. */
-export type OnTrigger = (rule: number, nth: number) => void;
+/** An event, and the name by which a recorded fault waits for it. */
+export interface Trigger {
+  readonly name: string;
+  readonly entry: TriggerEvent;
+}
+
+interface TriggerOptions {
+  readonly matchesTarget: MatchesTarget;
+  readonly sendsBytes?: boolean | undefined;
+  /** The time from which a rule's relative times count, or undefined if the rule's test has not begun. */
+  originOf(rule: number): number | undefined;
+  /** The rule with index `rule` is triggered for the `nth` time. */
+  onTrigger(trigger: Trigger, rule: number, nth: number): void;
+}
 
 export function needsEvents(rules: readonly FaultRule[]): boolean {
   return rules.some((rule) => triggerEventsOf(rule).length > 0);
@@ -43,15 +55,14 @@ const topics = {
   received: 'receive',
 };
 
-function topicOfPattern(pattern: EventPattern, sendsBytes: boolean): string {
+function topicOfPattern(pattern: EventPattern, sendsBytes = false): string {
   if (sendsBytes && awaitsWrite(pattern)) return 'socket';
   return pattern.kind === 'observed' ? pattern.name : topics[pattern.kind];
 }
 
 export class Triggers {
   readonly #rules: readonly FaultRule[];
-  readonly #matchesTarget: MatchesTarget;
-  readonly #sendsBytes: boolean;
+  readonly #options: TriggerOptions;
   /** Matching events so far, by rule. */
   readonly #matchCounts: number[];
   /** The fault rules that may inject only `between` a start event and an end event, and whose window is now open. */
@@ -62,11 +73,10 @@ export class Triggers {
    */
   readonly #rulesByTopic = new Map<string | undefined, Set<number>>();
 
-  constructor(rules: readonly FaultRule[], matchesTarget: MatchesTarget, sendsBytes = false) {
+  constructor(rules: readonly FaultRule[], options: TriggerOptions) {
     this.#rules = rules;
-    this.#matchesTarget = matchesTarget;
+    this.#options = options;
     this.#matchCounts = rules.map(() => 0);
-    this.#sendsBytes = sendsBytes;
     for (const rule of rules.keys()) this.reset(rule);
   }
 
@@ -74,7 +84,9 @@ export class Triggers {
   reset(rule: number): void {
     this.#matchCounts[rule] = 0;
     for (const pattern of patternsOf(itemAt(this.#rules, rule).timing))
-      this.#rulesByTopic.getOrInsertComputed(topicOfPattern(pattern, this.#sendsBytes), () => new Set()).add(rule);
+      this.#rulesByTopic
+        .getOrInsertComputed(topicOfPattern(pattern, this.#options.sendsBytes), () => new Set())
+        .add(rule);
   }
 
   /** Returns false if the rule may inject only `between` two events, and that window is currently closed. */
@@ -83,34 +95,28 @@ export class Triggers {
     return timing.kind !== 'every' || timing.between === undefined || this.#openWindows.has(rule);
   }
 
-  /** Whether any rule waits for an event of this topic. */
-  awaits(entry: TriggerEvent): boolean {
-    return this.#rulesByTopic.size > 0 && Boolean(this.#rulesByTopic.get(topicOfEntry(entry))?.size);
-  }
-
-  /**
-   * Calls `onTrigger` for each fault rule that this event triggers. `originOf` returns the time from which a rule's
-   * relative times count, or undefined if the rule's test has not begun.
-   */
-  onEvent(entry: TriggerEvent, onTrigger: OnTrigger, originOf: (rule: number) => number | undefined = () => 0): void {
+  /** Calls `onTrigger` for each fault rule that this event triggers. */
+  onEvent(entry: TriggerEvent, name: string): void {
+    if (this.#rulesByTopic.size === 0) return;
     const waiting = this.#rulesByTopic.get(topicOfEntry(entry));
     if (waiting === undefined) return;
+    const { matchesTarget, originOf, onTrigger } = this.#options;
     for (const rule of waiting) {
       const { timing } = this.#rules[rule] as FaultRule;
       const originUs = originOf(rule);
       if (originUs === undefined) continue;
       if (timing.kind === 'every' && timing.between !== undefined) {
         const [since, until] = timing.between;
-        if (matchesEvent(since, entry, this.#matchesTarget)) this.#openWindows.add(rule);
-        else if (matchesEvent(until, entry, this.#matchesTarget)) this.#openWindows.delete(rule);
-      } else if (timing.kind === 'after' && matchesEvent(timing.event, entry, this.#matchesTarget)) {
+        if (matchesEvent(since, entry, matchesTarget)) this.#openWindows.add(rule);
+        else if (matchesEvent(until, entry, matchesTarget)) this.#openWindows.delete(rule);
+      } else if (timing.kind === 'after' && matchesEvent(timing.event, entry, matchesTarget)) {
         const { fromUs = 0, untilUs = Number.POSITIVE_INFINITY } = timing;
         if (entry.atUs < originUs + fromUs || entry.atUs > originUs + untilUs) continue;
         this.#matchCounts[rule] = (this.#matchCounts[rule] as number) + 1;
         // For example, with `nth: 3` and `times: 2`, the third and fourth matching events trigger the rule.
         const nth = (this.#matchCounts[rule] as number) - timing.nth + 1;
         if (nth >= timing.times) waiting.delete(rule);
-        if (nth >= 1 && nth <= timing.times) onTrigger(rule, nth);
+        if (nth >= 1 && nth <= timing.times) onTrigger({ name, entry }, rule, nth);
       }
     }
   }

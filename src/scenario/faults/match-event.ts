@@ -39,32 +39,41 @@ export function awaitsWrite(pattern: EventPattern): boolean {
 export function matchesEvent(pattern: EventPattern, entry: TriggerEvent, matchesTarget: MatchesTarget): boolean {
   if (entry.what === 'crash-point') return pattern.kind === 'crash-point' && matchesTarget(pattern.of, entry.node);
   const { what, node, other, name, detail } = entry;
-  const isAt = (target: Target | undefined, id: NodeId) => target === undefined || matchesTarget(target, id);
   switch (pattern.kind) {
     case 'observed':
-      return what === 'observe' && name === pattern.name && isAt(pattern.of, node);
+      return what === 'observe' && name === pattern.name && isAt(pattern.of, node, matchesTarget);
     case 'sometimes': {
       if (what !== 'observe' || name !== 'sometimes') return false;
-      return detail[0] === pattern.name && isAt(pattern.of, node);
+      return detail[0] === pattern.name && isAt(pattern.of, node, matchesTarget);
     }
     case 'crash-point':
       return false;
     case 'sent':
     case 'received': {
       if (what === 'socket')
-        return name === 'write' && awaitsWrite(pattern) && isAt(pattern.from, node) && isAt(pattern.to, other);
+        return (
+          name === 'write' &&
+          awaitsWrite(pattern) &&
+          isAt(pattern.from, node, matchesTarget) &&
+          isAt(pattern.to, other, matchesTarget)
+        );
       if (what !== (pattern.kind === 'sent' ? 'send' : 'receive')) return false;
       if (packetOf(entry)?.kind !== pattern.packet) return false;
-      const [from, to] = pattern.kind === 'sent' ? [node, other] : [other, node];
-      return isAt(pattern.from, from) && isAt(pattern.to, to);
+      const from = pattern.kind === 'sent' ? node : other;
+      const to = pattern.kind === 'sent' ? other : node;
+      return isAt(pattern.from, from, matchesTarget) && isAt(pattern.to, to, matchesTarget);
     }
     default: {
       // `detail` is the error of a failed operation.
       const hasSucceeded = what === 'disk' && detail === undefined;
-      const isOfKind = hasSucceeded && name === diskOperationOf[pattern.kind] && isAt(pattern.of, node);
+      const isOfKind = hasSucceeded && name === diskOperationOf[pattern.kind] && isAt(pattern.of, node, matchesTarget);
       return isOfKind && (pattern.kind !== 'wrote-across-blocks' || isAcrossBlocks(entry));
     }
   }
+}
+
+function isAt(target: Target | undefined, id: NodeId, matchesTarget: MatchesTarget): boolean {
+  return target === undefined || matchesTarget(target, id);
 }
 
 function isAcrossBlocks(write: TraceEntry): boolean {

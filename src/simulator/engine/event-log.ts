@@ -6,9 +6,11 @@ import type {
   AnyPacket,
   ContractViolation,
   EnvironmentEvents,
+  Message,
   MessageId,
   NodeId,
   Observations,
+  RoomId,
 } from '../../contract/index.ts';
 import type { RunDigest } from '../digest/digest.ts';
 import { DigestTag } from '../digest/value-hash.ts';
@@ -54,11 +56,13 @@ export class EventLog {
   readonly observer: RunObserver;
   readonly digest: RunDigest;
   tracer: Tracer | undefined;
-  /** Gets each entry without its rarer fields. The object is used again, so the watcher must copy what it keeps. */
+  /** Gets each entry without its rarer fields. The object and its list of values are used again, so the watcher must copy what it keeps. */
   watcher: ((entry: TraceEntry) => void) | undefined;
   /** A watcher may inject a fault, which has entries of its own. So there is an object for each depth of such calls. */
   readonly #watchedEntries: WatchedEntry[] = [];
   #watchDepth = 0;
+  /** One is enough, because only a handler delivers, and handlers do not nest. */
+  readonly #watchedMessage: unknown[] = [];
   readonly counters = new FaultCounters(() => this.event);
   readonly #queue: EventQueue;
 
@@ -131,6 +135,28 @@ export class EventLog {
   tracePacket(what: PacketEventKind, node: NodeId, other: NodeId, detail: AnyPacket, cause = this.event): void {
     this.tracer?.record({ event: this.event, cause, atUs: this.#queue.nowUs, node, other, what, detail });
     if (this.watcher !== undefined) this.#watch(what, undefined, detail, node, other, undefined);
+  }
+
+  /** Like `trace`, for the hot path. */
+  traceMessage(name: 'delivered' | 'applied', node: NodeId, room: RoomId, position: number, message: Message): void {
+    const { event } = this;
+    const what = 'observe';
+    this.tracer?.record({
+      event,
+      cause: event,
+      atUs: this.#queue.nowUs,
+      node,
+      other: 0,
+      what,
+      name,
+      detail: [room, position, message],
+    });
+    if (this.watcher === undefined) return;
+    const detail = this.#watchedMessage;
+    detail[0] = room;
+    detail[1] = position;
+    detail[2] = message;
+    this.#watch(what, name, detail, node, 0, undefined);
   }
 
   #watch(what: string, name: unknown, detail: unknown, node: NodeId, other: NodeId, diskArguments: unknown): void {
