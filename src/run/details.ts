@@ -78,7 +78,7 @@ export interface RunDetails extends Pick<RunResult, 'digest' | 'events' | 'virtu
   readonly eventCostUs: number;
   /** Whether any process implements the `state()` method. */
   readonly hasStates: boolean;
-  /** A sample of the packets. Set only if the run reached its event limit. */
+  /** A sample of the packets. Set only with `samplesTraffic`, if the run reached its event limit. */
   readonly traffic: TrafficSample | undefined;
   /** Undefined unless the system under test or the option `keepsTrace` requests a trace. */
   readonly trace: Trace | undefined;
@@ -199,7 +199,7 @@ export function detailsOf(execution: Execution, { keepsTrace }: RunOptions): Run
     systemCallCount: diagnosis.systemCallCount(),
     eventCostUs: recorded === undefined ? cost.eventUs : cost.recordedEventUs,
     hasStates: simulator.nodeControl.hasStates,
-    traffic: execution.end === 'events' ? execution.traffic.sample(secrets) : undefined,
+    traffic: execution.end === 'events' ? execution.traffic?.sample(secrets) : undefined,
     trace: execution.trace,
     traces: execution.traces,
     secrets,

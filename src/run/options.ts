@@ -23,7 +23,7 @@ export interface Progress {
   /** The last lines that the programs have printed. */
   readonly lastOutput?: () => Stuck['output'];
   readonly usage?: Diagnosis['usage'];
-  readonly traffic?: () => TrafficSample;
+  readonly traffic?: (() => TrafficSample) | undefined;
   /** Ends the run after its next event, with a result. Set only with `RunOptions.mayBeCutOff`. */
   readonly cutOff?: (() => void) | undefined;
 }
@@ -91,6 +91,8 @@ export interface RunOptions<Loaded extends System = System> {
   readonly translateAt?: ((id: string, series: string, nowUs: number) => string) | undefined;
   /** If false, the run leaves out `RunResult.series`, which only a chart needs. */
   readonly keepsSeries?: boolean;
+  /** Keeps a sample of the packets, which describes a run that does not finish. */
+  readonly samplesTraffic?: boolean;
   /** Fills `FinishedRun.sightings`. */
   readonly listsSightings?: boolean;
   /** Called before the first event. */

@@ -206,7 +206,7 @@ class ModelTally {
     const drawn = caseOfSeed(prepared, run.seed);
     const { guarantees } = scenarioUnder(this.#model, this.#candidate, prepared.sets, [claim]).prepared.scenario;
     for (const given of [{ ...drawn, guarantees }, drawn]) {
-      const ran = explainableRun({ system: prepared, case: given });
+      const ran = explainableRun({ system: prepared, case: given, checkpoints: { every: 1 } });
       const finding = findingAgainst(claim, ran.result);
       if (finding !== undefined) return failureOfRun(prepared, given, ran, finding);
     }

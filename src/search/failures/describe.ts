@@ -1,6 +1,6 @@
 /**
- * The one further run of a failure. It records the trace, the states and the source lines for the report, and checks
- * that the run is deterministic. It goes as far as the recorded run, so its evidence is that of a replay.
+ * The one further run of a failure. It records the trace, the states and the source lines for the report, and the
+ * checkpoints for the file. It also checks that the run is deterministic. It goes as far as the recorded run, so its evidence is that of a replay.
  */
 
 import { itemAt } from '../../base/lists.ts';
@@ -18,7 +18,13 @@ import {
 import type { NonDeterminism } from '../../run/non-determinism.ts';
 import type { PreparedScenario } from '../load/prepare.ts';
 import { nonDeterminismOf } from '../load/self-check.ts';
-import { type ExplainedFailure, focusOfFailure, recordedOptionsOf, withNeedsOf } from './failure.ts';
+import {
+  compressCheckpoints,
+  type ExplainedFailure,
+  focusOfFailure,
+  recordedOptionsOf,
+  withNeedsOf,
+} from './failure.ts';
 
 export interface Description {
   /** In the given order. A failure keeps its report if its run could not be repeated. */
@@ -39,7 +45,7 @@ export function describeFailures(
 ): Description {
   const { failure } = itemAt(failures, 0);
   const { digest, cutOffEvent } = failure;
-  const options = { ...recordedOptionsOf(failure, system), cutOffEvent, onProgress };
+  const options = { ...recordedOptionsOf(failure, system), cutOffEvent, onProgress, checkpoints: { every: 1 } };
   const focuses = failures.map((each) => focusOfFailure(each.failure));
   const explained = (details: RunDetails | undefined) =>
     details === undefined ? failures : failures.map((each) => withReportFrom(details, each));
@@ -51,9 +57,11 @@ export function describeFailures(
     if (!hasDiffered) return { failures: explained(details), check };
     return { failures: failures.map((each) => ({ ...each, report: asUnrepeatable(each.report) })), check };
   }
-  // The run has ended at a real limit, as in a handler that never returns. Each repetition takes as long as that limit.
+  // The run may have ended at a real limit, as in a handler that never returns. Each repetition takes as long as that limit.
   const lacksEvidence = failures.some(({ report }) => report.evidence === undefined);
-  const details = lacksEvidence ? runCase({ ...options, keepsTrace: true, focuses }, 'unjudged').details : undefined;
+  const details = lacksEvidence
+    ? runCase({ ...options, keepsTrace: true, describes: true, focuses }, 'unjudged').details
+    : undefined;
   return { failures: explained(details), check: undefined };
 }
 
@@ -69,5 +77,7 @@ function repeat(options: RunOptions, digest: string, focuses: readonly Focus[]) 
 function withReportFrom(details: RunDetails, { failure, report }: ExplainedFailure): ExplainedFailure {
   const finding = { ...failure.finding, waiver: report.finding.waiver };
   const explained = explainFinding(traceOf(details, focusOfFailure(failure)), report, finding);
-  return { failure, report: withNeedsOf(failure, explained) };
+  const described =
+    failure.digest === undefined ? failure : { ...failure, checkpoints: compressCheckpoints(details.checkpoints) };
+  return { failure: described, report: withNeedsOf(failure, explained) };
 }

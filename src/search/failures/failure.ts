@@ -56,7 +56,7 @@ export interface RunRecord {
   readonly events?: number;
   /** Set if wall time or memory has cut the run off. A replay ends after this event. */
   readonly cutOffEvent?: number;
-  /** The hash that identifies the run. Undefined for a `limit-exceeded` finding, which may depend on wall time. */
+  /** The hash that identifies the run. Undefined if a limit of wall time or a changed built-in has ended it. */
   readonly digest?: string;
 }
 
@@ -194,7 +194,6 @@ export function failureOfRun(
   const injectedRules = injectedRulesOf(details);
   const folders = folder === undefined ? {} : folderListings(details.filesRead, folder);
   const otherKeys = otherKeysOf(result, violation.key);
-  const isTimeout = endsAtRealLimit(violation);
   return {
     ...runSourceOf(prepared),
     ...(checks.length > 0 && { checks }),
@@ -213,11 +212,17 @@ export function failureOfRun(
     ...(details.stoppedAt !== undefined && { stoppedAt: details.stoppedAt }),
     ...(result.events > violation.event && { events: result.events }),
     ...(details.cutOffEvent !== undefined && { cutOffEvent: details.cutOffEvent }),
-    ...(!isTimeout && {
+    ...(hasStableDigest(violation) && {
       digest: result.digest,
       checkpoints: compressCheckpoints(details.checkpoints),
     }),
   };
+}
+
+/** Code that has changed a built-in may also have broken tutti's recorders, so that a traced repetition differs. */
+function hasStableDigest(violation: Finding): boolean {
+  const hasChangedBuiltin = violation.check === 'banned' && violation.nodes.length === 0;
+  return !hasChangedBuiltin && !endsAtRealLimit(violation);
 }
 
 export function runSourceOf(prepared: PreparedScenario): RunSource {

@@ -18,7 +18,7 @@ import { type PlacedFault, placedFaultsOf, withOptionalFault } from '../plan/tra
  */
 export function runSkipping(options: RunOptions<PreparedScenario>): ExplainableRun {
   const { case: given } = options;
-  const ran = explainableRun(options);
+  const ran = explainableRun({ checkpoints: { every: 1 }, ...options });
   const { faultsWithoutConnection } = ran.details;
   const skipped = awaitedFaultsOf(given).filter(({ action }) => faultsWithoutConnection.includes(nameOfFault(action)));
   return skipped.length === 0 ? ran : runSkipping({ ...options, case: skipped.reduce(withOptionalFault, given) });

@@ -8,6 +8,7 @@ import {
   type FinishedRun,
   failureReportOf,
   findingToShow,
+  type RunDetails,
   type RunOptions,
   type RunReport,
   type RunResult,
@@ -38,7 +39,7 @@ export function explainableRun(ofRun: RunOptions<PreparedScenario>): Explainable
   // The further runs get none of the options that record or watch this one.
   const options = { system, case: given, onProgress };
   const startedMs = performance.now();
-  const finished = runCase({ mayBeCutOff: true, rejectsMisuse: true, checkpoints: { every: 1 }, ...ofRun });
+  const finished = runCase({ mayBeCutOff: true, rejectsMisuse: true, ...ofRun });
   const { result, details } = finished;
   const { cutOffEvent } = details;
   // Check for mistakes in the user's browser callbacks. Generated cases skip this, because the test plan begins with a
@@ -51,7 +52,7 @@ export function explainableRun(ofRun: RunOptions<PreparedScenario>): Explainable
     ...finished,
     result: {
       ...result,
-      notes: notesOf(system, finished),
+      notes: notesOf(options, details),
       warnings: [...result.warnings, ...system.warnings],
       wallMs,
     },
@@ -65,9 +66,15 @@ export function explainableRun(ofRun: RunOptions<PreparedScenario>): Explainable
   };
 }
 
-function notesOf({ ignored, code }: PreparedScenario, { details: { traffic } }: FinishedRun): readonly string[] {
+function notesOf(options: RunOptions<PreparedScenario>, details: RunDetails): readonly string[] {
+  const { ignored, code } = options.system;
+  const traffic = details.end === 'events' ? (details.traffic ?? trafficOf(options)) : undefined;
   const ofTraffic = traffic === undefined ? [] : frequentTrafficLines(traffic);
   return [...ignored.map((name) => `${code.name} ignores ${name}`), ...ofTraffic];
+}
+
+function trafficOf(options: RunOptions): RunDetails['traffic'] {
+  return unlessAborted(() => runCase({ ...options, samplesTraffic: true }, 'unjudged'))?.details.traffic;
 }
 
 /** The result of a run, with the evidence for one finding if it has any. */

@@ -152,7 +152,11 @@ function runSeed(task: RunTask, prepared: PreparedScenario, hooks: TaskHooks): E
   const records = {
     keepsTrace: task.measuresProfile,
     describes: isShortRun(task),
+    // The description of another run's entry supplies these.
+    checkpoints: isShortRun(task) ? { every: 1 } : undefined,
     keepsSeries: task.keepsSeries === true,
+    // A run that has reached its timeout is too slow for a repetition.
+    samplesTraffic: task.timeoutMs !== undefined,
   };
   return explainableRun({ system: prepared, case: given, ...hooks, ...records, isFirstStart, onMilestone });
 }

@@ -2,7 +2,7 @@ import { join } from 'node:path';
 import { expect, it, onTestFinished, vi } from 'vitest';
 import { failureReportOf, findingToShow, runCase } from '../../../../src/run/index.ts';
 import { describeFailures } from '../../../../src/search/failures/describe.ts';
-import { failureOfRun, lastEventOf } from '../../../../src/search/failures/failure.ts';
+import { eventCount, failureOfRun, lastEventOf } from '../../../../src/search/failures/failure.ts';
 import { chooseProtocol, prepare } from '../../../../src/search/load/prepare.ts';
 import { statedOptions } from '../../../support/run-options.ts';
 import { temporaryFolder } from '../../../support/temporary-folder.ts';
@@ -11,10 +11,12 @@ interface Variant {
   /** An expression for a field of each packet. */
   readonly tag?: string;
   readonly state?: string;
+  /** A statement that each packet runs. */
+  readonly onPacket?: string;
 }
 
 /** The protocol delivers each message twice, so its finding comes early in a long run. */
-function describedWith({ tag = '0', state = '0' }: Variant) {
+function describedWith({ tag = '0', state = '0', onPacket = '' }: Variant) {
   const source = `import { defineProtocol } from 'tutti/contract';
     let inModule = 0;
     export default defineProtocol({
@@ -27,6 +29,7 @@ function describedWith({ tag = '0', state = '0' }: Variant) {
           },
           receive(_from, { message }) {
             outside.received++;
+            ${onPacket};
             host.deliver(message);
             host.deliver(message);
           },
@@ -42,7 +45,7 @@ function describedWith({ tag = '0', state = '0' }: Variant) {
   const prepared = prepare({ file: 'twice.yaml', text }, chooseProtocol(join(folder, 'twice.ts')));
   if ('errors' in prepared) throw new Error(prepared.errors[0]?.message);
   const options = statedOptions(prepared);
-  const ran = runCase({ ...options, checkpoints: { every: 1 } });
+  const ran = runCase(options);
   const failure = failureOfRun(prepared, options.case, ran, findingToShow(ran.result)!);
   const found = { failure, report: failureReportOf(ran.result, failure.finding) };
   let events = 0;
@@ -51,6 +54,21 @@ function describedWith({ tag = '0', state = '0' }: Variant) {
   });
   return { ...failures[0]!, check, events };
 }
+
+it('the describing run supplies the checkpoints of the failure file', () => {
+  const { failure } = describedWith({});
+  expect(failure.checkpoints?.every).toBeLessThan(8);
+  expect(lastEventOf(failure) - eventCount(failure.checkpoints!)).toBeLessThan(8);
+});
+
+it('a protocol that breaks a built-in, and with it the trace, is not called non-deterministic', () => {
+  const { failure, report, check } = describedWith({
+    onPacket: "Array.prototype.push = () => { throw new Error('no'); }",
+  });
+  expect(failure.finding.check).toBe('banned');
+  expect(check?.divergence).toBeUndefined();
+  expect(report.evidence).toMatchObject({ missing: undefined });
+});
 
 it('the describing run goes to the end, and gives the finding its evidence', () => {
   const { failure, report, check, events } = describedWith({});
