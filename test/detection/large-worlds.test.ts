@@ -3,8 +3,10 @@ import { describe, expect, it } from 'vitest';
 import { explore, replay, shrink, simulate } from '../../src/api/index.ts';
 import { prepareScenario } from '../../src/api/inputs.ts';
 import { reachedLines, sizeFacts } from '../../src/report/bounds.ts';
+import type { PhasePlan } from '../../src/scenario/index.ts';
 import { failureText, readFailure } from '../../src/search/failures/file-text.ts';
 import { tryVariations } from '../../src/search/failures/variations.ts';
+import { caseOfSeed } from '../../src/search/load/generated.ts';
 import { largeSizes } from '../../src/search/plan/index.ts';
 import { reachedCountOf } from '../../src/search/totals/counters.ts';
 import { runExploration } from '../support/exploration.ts';
@@ -44,6 +46,14 @@ describe('the smoke tests', () => {
     expect(scenarios[0]?.entries.map(({ faults }) => faults)).toContainEqual([]);
   });
 
+  it.each([
+    ['ring-below-its-fast-path', /^\d+-missed-1\d\d\b/],
+    ['ring-of-a-large-room', /^\d+-members-280-missed-70\b/],
+  ])('find the flaw %s, which a restart of the server hides', async (mutant, seed) => {
+    const { scenarios } = await searchOf(board, { seeds: 300, stopOnFirst: true }, mutant);
+    expect(scenarios[0]?.entries[0]?.run.seed).toMatch(seed);
+  });
+
   it('pass without a limit, and say what they have reached', async () => {
     const { scenarios, verdict } = await explore(board, { tests: ['smoke'] }).then(({ report }) => report);
     expect(verdict).toBe('passed');
@@ -77,6 +87,23 @@ describe('large worlds', () => {
   it('refuse a seed whose size the scenario does not allow', () => {
     const run = () => simulate({ ...board, topology: { retention: 20 }, seed: '1-members-18-missed-70' });
     expect(run).toThrow('does not allow 18 members and 70 messages in a row');
+  });
+
+  it('let one client catch up before the servers restart, and one after it', () => {
+    const prepared = prepareScenario({ ...board, chaos: ['disconnects', 'crashes'] }, {});
+    const scripts = Array.from({ length: 20 }, (_, nth) => caseOfSeed(prepared, `${nth + 1}-missed-70`).tests[0]!.phases);
+    const isRestart = ({ until, faults }: PhasePlan) => until === 'healed' && faults.length > 0;
+    const withRestart = scripts.filter((phases) => phases.some(isRestart));
+    expect(withRestart.length).toBeGreaterThan(5);
+    for (const phases of withRestart) {
+      const ends = phases.flatMap(({ faults }) => faults.flatMap(({ through }) => through ?? []));
+      expect(ends.map((end) => end > phases.findIndex(isRestart))).toEqual([false, true]);
+    }
+  });
+
+  it('have three clients if the protocol refuses a fourth', () => {
+    const run = simulate({ ...board, settings: { maxClients: 3 }, seed: '1-missed-70' });
+    expect(run).toMatchObject({ verdict: 'passed', bounds: { clients: 3 } });
   });
 
   it('keep the stated members of a room in a burst of many senders', () => {

@@ -390,15 +390,23 @@ export class Script {
    * end of the last phase that `during` closes.
    */
   keep(begin: () => void, during: () => void): void {
+    const release = this.keepFrom(begin);
+    during();
+    release();
+  }
+
+  /** Like `keep`, for faults that overlap. They last through the phases that close before the result is called. */
+  keepFrom(begin: () => void): () => void {
     const first = this.faults.length;
     begin();
     const end = this.faults.length;
-    during();
-    for (let index = first; index < end; index++) {
-      const timed = itemAt(this.faults, index);
-      assert(timed.phase <= this.#phases.length, 'a fault is kept through its own phase');
-      if (canBeKept(timed.fault)) this.faults[index] = { ...timed, through: this.#phases.length };
-    }
+    return () => {
+      for (let index = first; index < end; index++) {
+        const timed = itemAt(this.faults, index);
+        assert(timed.phase <= this.#phases.length, 'a fault is kept through its own phase');
+        if (canBeKept(timed.fault)) this.faults[index] = { ...timed, through: this.#phases.length };
+      }
+    };
   }
 
   /** Starts a new phase. The faults that `write` adds start when the trigger event happens. */

@@ -2,10 +2,11 @@
  * The script of a large world. All sizes have the same phases, and differ only in their traffic:
  *
  * 1. A first message reaches all members.
- * 2. A client sends a message, and goes away before the answer. A replica may go away too.
+ * 2. Up to two clients each send a message, and go away before the answer. A replica may go away too.
  * 3. The traffic of each large size passes, perhaps with a short fault in the middle of the first.
- * 4. The servers may restart.
- * 5. The absent nodes return, and more messages follow.
+ * 4. The early client returns, and catches up while the servers still have the traffic in memory.
+ * 5. The servers may restart.
+ * 6. The late client and the replica return, and more messages follow.
  *
  * With a next version, the nodes are upgraded after step 1 or after step 3.
  *
@@ -14,6 +15,7 @@
 import { groupBy, itemAt, lastOf } from '../../../base/lists.ts';
 import { groupOf } from '../../../contract/groups.ts';
 import { failureGroupOf } from '../../../scenario/faults/faulty-nodes.ts';
+import type { PhaseEnd } from '../../../scenario/index.ts';
 import { cuts } from '../../../scenario/values/targets.ts';
 import type { RandomStream } from '../../../simulator/random/index.ts';
 import { AllowedFailures } from '../model.ts';
@@ -27,7 +29,7 @@ export interface LargeScriptOptions {
   readonly rung: Rung;
   /** Of the small cluster, whose nodes the large one has too. */
   readonly profile: ProtocolProfile;
-  /** Up to three members of the largest room. */
+  /** Up to four members of the largest room. Two of them stay and send, so only four have an early client. */
   readonly talkers: readonly Sender[];
   /** One for each room, if the rooms are a large size. */
   readonly roomSenders: readonly Sender[];
@@ -64,9 +66,10 @@ export function largeScriptOf(options: LargeScriptOptions): Script {
   const script = new Script({ pace: 1, sizeBytes: 16, firstLoss: 'some', pages: [], model: scenario.model, limits });
   const faults = new LargeFaults(script, options);
   // The first peer usually leads, so it is seldom the one that goes away. Among many rooms, it has to send.
-  const away = random.chance(20) && roomSenders.length === 0 ? itemAt(talkers, 0) : lastOf(talkers);
+  const late = random.chance(20) && roomSenders.length === 0 ? itemAt(talkers, 0) : lastOf(talkers);
   const isAway = talkers.length > 1 && random.chance(Math.max(...rung.map(({ size }) => absencePercent[size])));
-  const senders = isAway ? talkers.filter((talker) => talker !== away) : talkers;
+  const early = isAway && talkers.length > 3 ? itemAt(talkers, 2) : undefined;
+  const senders = isAway ? talkers.filter((talker) => talker !== late && talker !== early) : talkers;
   const inRooms = roomSenders.length > 0 ? sampleOf(roomSenders) : [];
   // Any other traffic also reaches all members.
   const loads = rung.filter(({ size }) => size !== 'members' || rung.length === 1);
@@ -74,29 +77,38 @@ export function largeScriptOf(options: LargeScriptOptions): Script {
   script.until('delivered');
   const upgradesFirst = random.fork('upgrade').chance(70);
   if (upgradesFirst) faults.upgrade();
-  const leave = () => {
-    if (random.chance(35)) faults.removeReplica();
-    if (!isAway) return;
-    script.send([away]);
+  const leave = (sender: Sender, returns: 'early' | 'late') => {
+    script.send([sender]);
     script.wait((broadcastUs * random.integer(40, 80)) / 100);
-    faults.removeClient(away.client);
+    faults.removeClient(sender.client, returns);
   };
-  script.keep(leave, () => {
-    script.until(undefined);
-    const start = script.now;
-    const lengthsUs = loads.map(({ size, count }) =>
-      traffic[size](script, senders, { ...options, count, random: random.fork('traffic') }),
-    );
-    const atUs = (Math.max(itemAt(lengthsUs, 0), 2 * broadcastUs) * random.integer(0, 100)) / 100;
-    if (random.chance(50)) script.at({ ...start, atUs }, () => faults.interrupt());
-    if (!upgradesFirst) faults.upgrade();
-    if (random.chance(50)) faults.restartServers();
+  const comeBack = (sender: Sender, endAbsence: () => void, until: PhaseEnd) => {
     script.send([lastOf(senders)]);
     script.until('acknowledged');
+    endAbsence();
+    script.wait(random.oneOf([0, 1, 4]) * broadcastUs);
+    script.send([sender, ...inRooms]);
+    script.until(until);
+  };
+  const endEarlyAbsence = script.keepFrom(() => {
+    if (early !== undefined) leave(early, 'early');
   });
-  script.wait(random.oneOf([0, 1, 4]) * broadcastUs);
-  script.send([away, ...inRooms]);
-  script.until('acknowledged');
+  const endLateAbsence = script.keepFrom(() => {
+    if (random.chance(35)) faults.removeReplica();
+    if (isAway) leave(late, 'late');
+  });
+  script.until(undefined);
+  const start = script.now;
+  const laterMessages = early === undefined ? 1 : 3;
+  const lengthsUs = loads.map(({ size, count }) =>
+    traffic[size](script, senders, { ...options, count, laterMessages, random: random.fork('traffic') }),
+  );
+  const atUs = (Math.max(itemAt(lengthsUs, 0), 2 * broadcastUs) * random.integer(0, 100)) / 100;
+  if (random.chance(50)) script.at({ ...start, atUs }, () => faults.interrupt());
+  if (!upgradesFirst) faults.upgrade();
+  if (early !== undefined) comeBack(early, endEarlyAbsence, 'delivered');
+  if (random.chance(50)) faults.restartServers();
+  comeBack(late, endLateAbsence, 'acknowledged');
   script.relax(patienceFailovers * failoverUs);
   return script;
 }
@@ -108,14 +120,19 @@ function sampleOf(all: readonly Sender[]): readonly Sender[] {
 }
 
 /** Writes and closes the phases of the large traffic. Returns for how long the first one sends. */
-type Traffic = (script: Script, senders: readonly Sender[], options: LargeScriptOptions & { count: number }) => number;
+type Traffic = (script: Script, senders: readonly Sender[], options: TrafficOptions) => number;
+
+interface TrafficOptions extends LargeScriptOptions {
+  readonly count: number;
+  /** How many messages follow the traffic before the late client returns. */
+  readonly laterMessages: number;
+}
 
 const traffic: Readonly<Record<LargeSize, Traffic>> = {
   members: (script, senders, options) => inTurn(script, senders, options, Array(5).fill(undefined)),
 
-  missed(script, senders, { count: missed, profile, statedGapUs = 2 * profile.broadcastUs }) {
-    // The last message before the return is the one that follows the restart.
-    const total = missed - 1;
+  missed(script, senders, { count: missed, laterMessages, profile, statedGapUs = 2 * profile.broadcastUs }) {
+    const total = missed - laterMessages;
     for (const [nth, sender] of senders.entries()) {
       const count = Math.ceil((total - nth) / senders.length);
       if (count > 0) script.send([sender], { count, everyUs: senders.length * statedGapUs, isUnderLoad: true });
@@ -194,11 +211,13 @@ class LargeFaults {
     this.#failures = new AllowedFailures(scenario.model, nodes);
   }
 
-  removeClient(name: string): void {
-    this.#absent.push(name);
+  /** The early client keeps its memory too, so it asks for exactly the messages that it has missed. */
+  removeClient(name: string, returns: 'early' | 'late'): void {
+    if (returns === 'late') this.#absent.push(name);
     const mayDisconnect = this.#options.allows('disconnect') && !this.#servers.some(({ isPeer }) => isPeer);
     const disconnect = () => this.#script.fault({ verb: 'disconnect', target: name, forUs: 0 });
-    this.#addOneOf([mayDisconnect && [3, disconnect], this.#isolation(name, 0, 2), this.#restart([name], 0, 1)]);
+    const restart = returns === 'late' && this.#restart([name], 0, 1);
+    this.#addOneOf([mayDisconnect && [3, disconnect], this.#isolation(name, 0, 2), restart]);
   }
 
   /** The replica has to catch up with the whole traffic. */

@@ -16,9 +16,8 @@ import type { Script, Sender } from '../script.ts';
 import { withTest } from '../script-phases.ts';
 import { largeScriptOf } from './large-script.ts';
 import { countIn, describeRung, type LargeSeed, type LargeSize, type Rung, seedOfRung, topOf } from './large-sizes.ts';
-import type { ProtocolProfile } from './profile.ts';
 import { smallCluster } from './small-worlds.ts';
-import { timeLimitsOf } from './world.ts';
+import { type ProfiledCluster, timeLimitsOf } from './world.ts';
 
 /** The scenario states a size that the rung would change, or the protocol refuses its topology. */
 export class EndOfLadder extends SetupError {
@@ -43,14 +42,18 @@ export function largeWorld(input: ChaosInput, seed: LargeSeed, rung = seed.rung)
   // The costs of two rungs predict that of the next, so all rungs of a ladder have the same cluster and shape.
   const ofLadder = RandomStream.ofSeed(seed.ladderSeed).fork('ladder');
   const random = RandomStream.ofSeed(seedOfRung(seed.ladderSeed, seed.rung));
-  const { case: cluster, profile } = smallCluster(ofLadder, input);
+  const small = smallCluster(ofLadder, input);
+  const { case: cluster, profile } = small;
+  // Two clients go on sending while two are away. Only one peer goes away, because the others need their majority.
+  const talkerCount = profile.nodes.some(({ isPeer }) => isPeer) ? 3 : 4;
+  const fewest = fewestClientsOf(small, talkerCount, input);
   // The ladders of one size take the shapes in turn.
   const turn = Math.floor(Number(seed.ladderSeed) / 60);
   const shapes = rung.length === 1 ? burstShapes : burstShapes.filter((each) => each !== 'small rooms');
   const shape = itemAt(shapes, turn % shapes.length);
-  const sized = withDrawn(input, cluster, { topology: topologyOf(rung, shape, profile, input) });
+  const sized = withDrawn(input, cluster, { topology: topologyOf(rung, shape, fewest, input) });
   const scenario = scenarioIfFitting(input, sized);
-  const senders = scenario && sendersOf(rung, shape, scenario);
+  const senders = scenario && sendersOf(rung, shape, talkerCount, scenario);
   if (senders === undefined) throw new EndOfLadder(rung);
   const { statedKeys } = input;
   const { workload, model, limits } = input.scenario;
@@ -84,14 +87,20 @@ export function largeWorld(input: ChaosInput, seed: LargeSeed, rung = seed.rung)
 
 type BurstShape = (typeof burstShapes)[number];
 
-function topologyOf(rung: Rung, shape: BurstShape, small: ProtocolProfile, input: ChaosInput): Case['topology'] {
+/** The clients of the small cluster, and more up to `wanted` if the protocol takes them. */
+function fewestClientsOf({ case: cluster, profile }: ProfiledCluster, wanted: number, input: ChaosInput): number {
+  const { clients } = profile.scenario.topology;
+  if (clients >= wanted) return clients;
+  return scenarioIfFitting(input, withDrawn(input, cluster, { topology: { clients: wanted } })) ? wanted : clients;
+}
+
+function topologyOf(rung: Rung, shape: BurstShape, fewest: number, input: ChaosInput): Case['topology'] {
   const { statedKeys } = input;
-  const fewest = small.scenario.topology.clients;
   const roomCount = countIn(rung, 'rooms');
   const hasManySenders = shape !== 'few senders' && !statedKeys.has('topology.clients');
   const clientCount = countIn(rung, 'members') ?? (hasManySenders ? countIn(rung, 'senders') : undefined);
   const ofRooms = roomCount === undefined ? {} : { rooms: numberedRooms(roomCount) };
-  if (clientCount === undefined) return ofRooms;
+  if (clientCount === undefined) return { clients: fewest, ...ofRooms };
   const clients = Math.max(fewest, clientCount);
   const isSplit =
     shape === 'small rooms' && countIn(rung, 'members') === undefined && !statedKeys.has('topology.members');
@@ -109,14 +118,14 @@ function smallRooms(clients: number, membersPerRoom: number): readonly RoomInput
 }
 
 /** Undefined if nobody may send, or the scenario keeps the topology from the size of the rung. */
-function sendersOf(rung: Rung, shape: BurstShape, { topology, workload }: Scenario) {
+function sendersOf(rung: Rung, shape: BurstShape, talkerCount: number, { topology, workload }: Scenario) {
   const stated = typeof workload.senders === 'string' ? undefined : new Set(workload.senders);
   const sendersIn = ({ name, members }: RoomSpec): readonly Sender[] =>
     members.filter((client) => stated?.has(client) ?? true).map((client) => ({ client: `c${client}`, room: name }));
   const { rooms } = topology;
   const largest = rooms.reduce((one, other) => (other.members.length > one.members.length ? other : one));
   const all = sendersIn(largest);
-  const talkers = all.filter((_, index) => index < 2 || index === all.length - 1);
+  const talkers = all.filter((_, index) => index < talkerCount - 1 || index === all.length - 1);
   const has = (size: LargeSize, count: number) => (countIn(rung, size) ?? count) === count;
   if (talkers.length === 0 || !has('members', largest.members.length) || !has('rooms', rooms.length)) return undefined;
   const ofAllRooms = new Map(rooms.flatMap(sendersIn).map((sender) => [sender.client, sender]));
