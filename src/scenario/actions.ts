@@ -132,14 +132,15 @@ export function locatedActions<Key extends 'operations' | 'faults'>(
 export function withIds<Rule extends FaultRule>(
   rules: readonly Rule[],
   earlier: readonly ScheduledFault[] = [],
+  subjects: readonly (string | undefined)[] = [],
 ): readonly (Rule & Pick<ScheduledFault, 'id'>)[] {
   const copies = new Map<string, number>();
   for (const { id } of earlier) {
     const { copy = 1, ...first } = id;
     copies.set(ruleName(first), Math.max(copy, copies.get(ruleName(first)) ?? 0));
   }
-  return rules.map((rule) => {
-    const first = { verb: rule.verb, target: subjectLabel(rule) };
+  return rules.map((rule, index) => {
+    const first = { verb: rule.verb, target: subjects[index] ?? subjectLabel(rule) };
     const copy = (copies.get(ruleName(first)) ?? 0) + 1;
     copies.set(ruleName(first), copy);
     return { id: copy === 1 ? first : { copy, ...first }, ...rule };

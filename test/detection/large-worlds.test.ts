@@ -208,6 +208,12 @@ describe('the failure of a large world', () => {
     expect(changes).toContain('18 members and 72 messages in a row');
   });
 
+  it('passes at each higher count after a fix, although another client is away there', () => {
+    const shrunk = shrink(failingRun('missed-in-a-room-of-ten', 'members-18-missed-18'), { runs: 1 });
+    const tried = Array.from(tryVariations(shrunk, prepareScenario(board, {}))).filter(({ rung }) => rung);
+    expect(tried.map(({ verdict }) => verdict)).toEqual(['passed', 'passed', 'passed']);
+  });
+
   it('names no limit if it needs none', () => {
     const run = simulate({ protocol: 'newsfeed', chaos: 'everything', seed: '21-missed-70' });
     expect(run.verdict).toBe('failed');

@@ -133,7 +133,7 @@ export class Chaos {
 
   /**
    * Returns the large world `given` at other counts. It keeps its seed, its claims, its environment and its faults.
-   * Undefined for any other case, or if the scenario does not allow those counts.
+   * Undefined for any other case, for a script of another version of tutti, or if the scenario does not allow those counts.
    */
   resized(given: Case, rung: Rung): Case | undefined {
     const seed = parseLargeSeed(given.seed ?? '');
@@ -142,11 +142,9 @@ export class Chaos {
       const world = largeWorld(this.#input, seed, rung);
       const { topology, tests, lastMessageNumber, deadlines, heal, limits } = world;
       const names = new Set(faultsOf(given).map(nameOfFault));
-      const resized = { ...given, topology, tests, lastMessageNumber, deadlines, heal, limits };
-      // A fault is named after its target, and the client that goes away is often the last one.
-      const ofLastClient = new RegExp(`\\bc${topology.clients}\\b`);
-      const formerNameOf = (name: string) => name.replace(ofLastClient, `c${given.topology.clients}`);
-      return withOnlyFaults(resized, (name) => names.has(name) || names.has(formerNameOf(name)));
+      const whole = { ...given, topology, tests, lastMessageNumber, deadlines, heal, limits };
+      const resized = withOnlyFaults(whole, (name) => names.has(name));
+      return faultsOf(resized).length === names.size ? resized : undefined;
     } catch (error) {
       if (error instanceof EndOfLadder) return undefined;
       throw error;

@@ -47,7 +47,8 @@ export function withTest(given: Case, { name, script }: NamedScript): Case {
   const isInPhase = ({ phase }: { readonly phase: number }) => phase >= 1 && phase <= phases.length;
   assert([...operations, ...faults].every(isInPhase), `each step of ${name} is in a phase`);
   const rules = faults.map((timed) => ({ ...withDefaultsOfModel(ruleOf(timed), given.model), ...placeOf(timed) }));
-  const actions = withIds(rules, faultsOf(given));
+  const subjects = faults.map(({ subject }) => subject);
+  const actions = withIds(rules, faultsOf(given), subjects);
   const phasesOfFaults = faults.map(({ phase, trigger }) => (trigger?.isInStartup ? 1 : phase));
   const test: TestPlan = {
     name,

@@ -42,6 +42,8 @@ export interface ScriptPhase extends ScriptTime {
 
 export interface TimedFault extends ScriptTime {
   readonly fault: FaultAction;
+  /** Names the fault in place of its target. */
+  readonly subject?: string | undefined;
   /** The fault lasts at least until the end of the phase with this number. */
   readonly through?: number | undefined;
   /**
@@ -357,12 +359,12 @@ export class Script {
     this.operations.push({ ...this.#now, ...request });
   }
 
-  /** Begins a fault. */
-  fault(fault: PartialAction): void {
+  /** Begins a fault. With a `subject`, it keeps its id in a script that has another target. */
+  fault(fault: PartialAction, subject?: string): void {
     const timing = { ...this.#now, trigger: this.#trigger, isOptional: this.#isOptional };
     const isPermanent = this.#options.model.failures === 'crash-stop' && crashVerbs.includes(fault.verb);
     const action = completeAction(isPermanent ? { ...fault, forUs: Number.POSITIVE_INFINITY } : fault);
-    this.faults.push({ fault: this.#withinLimits(this.#withLoss(action)), ...timing });
+    this.faults.push({ fault: this.#withinLimits(this.#withLoss(action)), subject, ...timing });
     if (isPermanent) this.endRun();
   }
 

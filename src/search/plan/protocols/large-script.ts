@@ -14,6 +14,7 @@
  */
 import { groupBy, itemAt, lastOf } from '../../../base/lists.ts';
 import { groupOf } from '../../../contract/groups.ts';
+import type { PartialAction } from '../../../scenario/faults/action.ts';
 import { failureGroupOf } from '../../../scenario/faults/faulty-nodes.ts';
 import type { PhaseEnd } from '../../../scenario/index.ts';
 import { cuts } from '../../../scenario/values/targets.ts';
@@ -215,9 +216,10 @@ class LargeFaults {
   removeClient(name: string, returns: 'early' | 'late'): void {
     if (returns === 'late') this.#absent.push(name);
     const mayDisconnect = this.#options.allows('disconnect') && !this.#servers.some(({ isPeer }) => isPeer);
-    const disconnect = () => this.#script.fault({ verb: 'disconnect', target: name, forUs: 0 });
+    const disconnect = (): PartialAction => ({ verb: 'disconnect', target: name, forUs: 0 });
     const restart = returns === 'late' && this.#restart([name], 0, 1);
-    this.#addOneOf([mayDisconnect && [3, disconnect], this.#isolation(name, 0, 2), restart]);
+    // The name of the last client depends on the counts, and the id of a fault must not.
+    this.#addOneOf([mayDisconnect && [3, disconnect], this.#isolation(name, 0, 2), restart], `${returns}-client`);
   }
 
   /** The replica has to catch up with the whole traffic. */
@@ -236,7 +238,7 @@ class LargeFaults {
     const server = this.#random.oneOf(this.#servers);
     const forUs = this.#random.oneOf([2 * profile.broadcastUs, 2 * profile.failoverUs]);
     const hasClients = allows('storm') && !this.#servers.some(({ isPeer }) => isPeer);
-    const storm = () => this.#script.fault({ verb: 'storm', target: 'clients', forUs });
+    const storm = (): PartialAction => ({ verb: 'storm', target: 'clients', forUs });
     const mayStop = profile.scenario.model.failures === 'crash-stop' && this.#hasSpare(server);
     this.#addOneOf([
       hasClients && [2, storm],
@@ -283,7 +285,7 @@ class LargeFaults {
 
   #isolation(name: string, forUs: number, weight: number): Choice {
     const verb = this.#options.profile.scenario.model.links === 'fair-loss' ? 'partition' : 'clog';
-    return this.#options.allows(verb) && [weight, () => this.#script.fault({ verb, cut: cuts.isolate(name), forUs })];
+    return this.#options.allows(verb) && [weight, () => ({ verb, cut: cuts.isolate(name), forUs })];
   }
 
   #restart(names: readonly string[], forUs: number, weight: number): Choice {
@@ -293,14 +295,14 @@ class LargeFaults {
   #crash(names: readonly string[], forUs: number, weight: number): Choice {
     const verbs = (['crash', 'power-loss'] as const).filter((verb) => this.#options.allows(verb));
     const isAllowed = verbs.length > 0 && names.length > 0 && this.#failures.allows(names);
-    return isAllowed && [weight, () => this.#script.fault({ verb: this.#random.oneOf(verbs), target: names, forUs })];
+    return isAllowed && [weight, () => ({ verb: this.#random.oneOf(verbs), target: names, forUs })];
   }
 
-  #addOneOf(choices: readonly Choice[]): void {
+  #addOneOf(choices: readonly Choice[], subject?: string): void {
     const allowed = choices.filter((choice) => choice !== false);
-    if (allowed.length > 0) this.#random.weighted(allowed)();
+    if (allowed.length > 0) this.#script.fault(this.#random.weighted(allowed)(), subject);
   }
 }
 
-/** A weight and a function that adds the fault, or false if the fault is not allowed. */
-type Choice = readonly [weight: number, add: () => void] | false;
+/** A weight and a function that draws the fault, or false if the fault is not allowed. */
+type Choice = readonly [weight: number, draw: () => PartialAction] | false;
