@@ -84,9 +84,15 @@ describe('large worlds', () => {
     expect(bounds.missedMessages).toBeGreaterThanOrEqual(70);
   });
 
-  it('refuse a seed whose size the scenario does not allow', () => {
-    const run = () => simulate({ ...board, topology: { retention: 20 }, seed: '1-members-18-missed-70' });
-    expect(run).toThrow('does not allow 18 members and 70 messages in a row');
+  it.each([
+    ['topology.retention', { topology: { retention: 20 } }],
+    ['workload.broadcasts', { workload: { broadcasts: 20 } }],
+    ['topology.clients', { topology: { clients: 4 } }],
+    ['limits.virtual', { limits: { virtual: '1s' } }],
+    ['protocol', { settings: { maxClients: 10 } }],
+  ] as const)('refuse a seed whose size %s does not allow', (key, keys) => {
+    const run = () => simulate({ ...board, ...keys, seed: '1-members-18-missed-70' });
+    expect(run).toThrow(`\`${key}\` does not allow 18 members and 70 messages in a row`);
   });
 
   it('let one client catch up before the servers restart, and one after it', () => {

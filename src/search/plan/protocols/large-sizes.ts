@@ -36,11 +36,15 @@ interface Ladder {
   readonly unit: string;
   /** In a pair, this count is as large as one member. Default: 1. */
   readonly scale?: number;
-  /** The highest count that the scenario allows. */
-  limitOf?(input: ChaosInput): number;
+  limitsOf?(input: ChaosInput): readonly Limit[];
 }
 
-const unlimited = Number.POSITIVE_INFINITY;
+/** A key of the scenario, and the highest count that it allows. */
+type Limit = readonly [key: string, top: number];
+
+function ifStated({ statedKeys }: ChaosInput, ...limits: readonly Limit[]): readonly Limit[] {
+  return limits.filter(([key]) => statedKeys.has(key));
+}
 
 /** Each peer has a list of all others. For this many, the lists take 300 MB, and no event shows that cost. */
 const maxPeers = 4_500;
@@ -50,42 +54,45 @@ function hasPeers(input: ChaosInput): boolean {
 }
 
 const ladders: Readonly<Record<LargeSize, Ladder>> = {
-  members: { first: 5, last: 100_000, unit: 'member(s)', limitOf: (input) => (hasPeers(input) ? maxPeers : unlimited) },
+  members: { first: 5, last: 100_000, unit: 'member(s)', limitsOf: (input) => (hasPeers(input) ? [['protocol', maxPeers]] : []) },
   missed: {
     first: 70,
     last: 100_000,
     unit: 'message(s) in a row',
-    limitOf: ({ scenario, statedKeys }) => (statedKeys.has('workload.broadcasts') ? 0 : scenario.topology.retention),
+    limitsOf: (input) => [...ifStated(input, ['workload.broadcasts', 0]), ['topology.retention', input.scenario.topology.retention]],
   },
   rooms: { first: 18, last: 10_000, unit: 'room(s)' },
   senders: {
     first: 5,
     last: 18_000,
     unit: 'message(s) at once',
-    limitOf: ({ statedKeys }) =>
-      statedKeys.has('workload.broadcasts') || statedKeys.has('workload.every') ? 0 : unlimited,
+    limitsOf: (input) => ifStated(input, ['workload.broadcasts', 0], ['workload.every', 0]),
   },
   bytes: {
     first: 4_500,
     last: 4_500_000,
     unit: 'byte(s) in a message',
     scale: 1_000,
-    limitOf: ({ scenario, statedKeys }) =>
-      statedKeys.has('workload.size') ? scenario.workload.sizeBytes.max : unlimited,
+    limitsOf: (input) => ifStated(input, ['workload.size', input.scenario.workload.sizeBytes.max]),
   },
   seconds: {
     first: 5,
     last: 1_100_000,
     unit: 'second(s) of silence',
     scale: 16,
-    limitOf: ({ scenario }) => Math.floor(scenario.limits.absenceUs / 1_000_000),
+    limitsOf: ({ scenario }) => [['limits.absence', Math.floor(scenario.limits.absenceUs / 1_000_000)]],
   },
 };
 
 /** The highest count that the scenario allows. */
 export function topOf(size: LargeSize, input: ChaosInput): number {
-  const { last, limitOf } = ladders[size];
-  return Math.min(last, limitOf?.(input) ?? unlimited);
+  const { last, limitsOf } = ladders[size];
+  return Math.min(last, ...(limitsOf?.(input) ?? []).map(([, top]) => top));
+}
+
+/** The keys of the scenario that allow only a lower count. */
+export function keysAgainst({ size, count }: SizeCount, input: ChaosInput): readonly string[] {
+  return (ladders[size].limitsOf?.(input) ?? []).filter(([, top]) => count > top).map(([key]) => key);
 }
 
 /**

@@ -15,16 +15,20 @@ import { isAllowed } from '../model.ts';
 import type { Script, Sender } from '../script.ts';
 import { withTest } from '../script-phases.ts';
 import { largeScriptOf } from './large-script.ts';
-import { countIn, describeRung, type LargeSeed, type LargeSize, type Rung, seedOfRung, topOf } from './large-sizes.ts';
+import { countIn, describeRung, type LargeSeed, type LargeSize, type Rung, keysAgainst, seedOfRung } from './large-sizes.ts';
 import { smallCluster } from './small-worlds.ts';
 import { type ProfiledCluster, timeLimitsOf } from './world.ts';
 
 /** The scenario states a size that the rung would change, or the protocol refuses its topology. */
 export class EndOfLadder extends SetupError {
-  constructor(rung: Rung) {
-    super(`the scenario or its protocol does not allow ${describeRung(rung)}`, ['seed']);
+  /** One of the `keys` of the scenario is the cause. */
+  constructor(rung: Rung, keys: readonly string[]) {
+    super(`${keys.map((key) => `\`${key}\``).join(' or ')} does not allow ${describeRung(rung)}`, ['seed']);
   }
 }
+
+/** If the scenario states these keys, a large world keeps them. */
+const topologyKeys = ['topology.clients', 'topology.members', 'topology.rooms', 'workload.senders'];
 
 /** The clients of a burst: all in one room, in rooms of a few, or only the few of a small world. */
 const burstShapes = ['one room', 'small rooms', 'few senders'] as const;
@@ -38,7 +42,9 @@ const maxUsualBytes = 500;
  * @throws EndOfLadder if there is no such world.
  */
 export function largeWorld(input: ChaosInput, seed: LargeSeed, rung = seed.rung): Case {
-  if (rung.some(({ size, count }) => count > topOf(size, input))) throw new EndOfLadder(rung);
+  const { statedKeys } = input;
+  const exceeded = rung.flatMap((each) => keysAgainst(each, input));
+  if (exceeded.length > 0) throw new EndOfLadder(rung, exceeded.slice(0, 1));
   // The costs of two rungs predict that of the next, so all rungs of a ladder have the same cluster and shape.
   const ofLadder = RandomStream.ofSeed(seed.ladderSeed).fork('ladder');
   const random = RandomStream.ofSeed(seedOfRung(seed.ladderSeed, seed.rung));
@@ -54,8 +60,10 @@ export function largeWorld(input: ChaosInput, seed: LargeSeed, rung = seed.rung)
   const sized = withDrawn(input, cluster, { topology: topologyOf(rung, shape, fewest, input) });
   const scenario = scenarioIfFitting(input, sized);
   const senders = scenario && sendersOf(rung, shape, talkerCount, scenario);
-  if (senders === undefined) throw new EndOfLadder(rung);
-  const { statedKeys } = input;
+  if (senders === undefined) {
+    const stated = topologyKeys.filter((key) => statedKeys.has(key));
+    throw new EndOfLadder(rung, scenario === undefined || stated.length === 0 ? [...stated, 'protocol'] : stated);
+  }
   const { workload, model, limits } = input.scenario;
   const allows = (fault: string) => seed.hasFaults && isAllowed(fault, model, classesOf(input.scenario));
   const script = largeScriptOf({
@@ -69,7 +77,7 @@ export function largeWorld(input: ChaosInput, seed: LargeSeed, rung = seed.rung)
     allows: (fault) => allows(fault) && !isEmptied(input, 'faults'),
   });
   const hasTooLittleTime = statedKeys.has('limits.virtual') && script.endUs > limits.virtualUs / 4;
-  if (hasTooLittleTime) throw new EndOfLadder(rung);
+  if (hasTooLittleTime) throw new EndOfLadder(rung, ['limits.virtual']);
   const timeLimits = timeLimitsOf(profile, script.endUs);
   const drawn = withDrawn(input, sized, {
     link: drawLink(random.fork('link'), rung, allows),
