@@ -16,7 +16,7 @@ import {
   testsMeant,
 } from '../search/load/generated.ts';
 import { asScenarioError, type PreparedScenario } from '../search/load/prepare.ts';
-import { type Plan as ChaosPlan, randomStage } from '../search/plan/index.ts';
+import { type Plan as ChaosPlan, parseLargeSeed, randomStage } from '../search/plan/index.ts';
 import { randomSearchOf } from '../search/random-search.ts';
 import { maxSeeds, parseCount, parseSeedNumber } from './options.ts';
 
@@ -137,10 +137,15 @@ export function batchSeeds(
   start: string | undefined,
   count: string | undefined,
 ): readonly string[] {
-  if (start === undefined && count === undefined) return [scenarioSeed];
+  if (count === undefined) return [start === undefined ? scenarioSeed : parseSeed(start)];
   const first = parseSeedNumber(start ?? '1');
-  const length = parseCount('--seeds', count ?? '1', 1, maxSeeds);
+  const length = parseCount('--seeds', count, 1, maxSeeds);
   return Array.from({ length }, (_, index) => String(first + index));
+}
+
+/** @throws InputError unless the value of `--seed` names one run: a number, or a large world such as `6-members-70`. */
+export function parseSeed(text: string): string {
+  return parseLargeSeed(text) === undefined ? String(parseSeedNumber(text)) : text;
 }
 
 /**

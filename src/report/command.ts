@@ -23,7 +23,7 @@ export function scenarioOptionsOf({ protocolSpecifier, mutant, sets }: Suite): O
 /** The upper limit of `--seed`. */
 export const maxFirstSeed = 1e12;
 
-/** Whether `--seed` takes this seed. A scenario or a test may have any text as its seed. */
+/** Whether a command can count up from this seed. A scenario or a test may have any text as its seed. */
 export function isSeedNumber(seed: string): boolean {
   return /^[1-9]\d*$/.test(seed) && Number(seed) <= maxFirstSeed;
 }

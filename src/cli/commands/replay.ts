@@ -35,7 +35,6 @@ import {
   jsonOption,
   type OptionValues,
   optionGroup,
-  parseSeedNumber,
   protocolOption,
   setOption,
   showSecretsOption,
@@ -54,6 +53,7 @@ import { replayFiles } from '../replay-files.ts';
 import { replayLogs } from '../replay-logs.ts';
 import { replaySeed } from '../replay-seed.ts';
 import { shrinkFailure } from '../replay-shrink.ts';
+import { parseSeed } from '../run-plan.ts';
 import { type Terminal, toolVersion } from '../terminal.ts';
 import { traceFiles, traceOptions, withTrace } from '../trace-file.ts';
 import { type RunWatch, watchReplay } from '../watch-runs.ts';
@@ -131,7 +131,7 @@ export async function replayFailures(
   { seed, ...options }: ReplayRequest,
   terminal: Terminal,
 ): Promise<ExitCode> {
-  if (seed !== undefined) return replayFailure(`${scenarioForSeed(given)}:${parseSeedNumber(seed)}`, options, terminal);
+  if (seed !== undefined) return replayFailure(`${scenarioForSeed(given)}:${parseSeed(seed)}`, options, terminal);
   const [first, second] = given;
   if (first !== undefined && second === undefined && kindOfPath(first) !== 'folder')
     return replayFailure(first, options, terminal);

@@ -6,6 +6,7 @@ describe('the seeds of a batch', () => {
   it.each([
     ["the scenario's own", undefined, undefined, ['own']],
     ['the one that is given', '7', undefined, ['7']],
+    ['that of a large world', '6-members-70-no-faults', undefined, ['6-members-70-no-faults']],
     ['from 1 on', undefined, '3', ['1', '2', '3']],
     ['from the given one on', '41', '2', ['41', '42']],
   ])('are %s', (_, start, count, seeds) => {
@@ -16,7 +17,7 @@ describe('the seeds of a batch', () => {
     expect(() => batchSeeds('own', undefined, count)).toThrow(InputError);
   });
 
-  it.each(['abc', '0', '-1', '1e3', ''])('do not begin with %j, as in tutti explore', (start) => {
+  it.each(['abc', '6-member-70', '0', '-1', '1e3', ''])('do not begin with %j, as in tutti explore', (start) => {
     expect(() => batchSeeds('own', start, undefined)).toThrow('expected a number from 1 to');
   });
 });
