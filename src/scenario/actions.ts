@@ -128,6 +128,7 @@ export function locatedActions<Key extends 'operations' | 'faults'>(
 /**
  * Gives each rule an id, made of verb and target: `crash-leader`, `partition-s1-to-clients`. An id that an `earlier`
  * action or a previous rule has gets a number: `crash-leader/2`. So adding a different rule changes no existing id.
+ * An entry of `subjects` takes the place of the target of the rule with that index.
  */
 export function withIds<Rule extends FaultRule>(
   rules: readonly Rule[],

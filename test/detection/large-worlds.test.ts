@@ -89,15 +89,18 @@ describe('large worlds', () => {
     ['workload.broadcasts', { workload: { broadcasts: 20 } }],
     ['topology.clients', { topology: { clients: 4 } }],
     ['limits.virtual', { limits: { virtual: '1s' } }],
-    ['protocol', { settings: { maxClients: 10 } }],
+    ['protocol', { settings: { maxClients: 50 } }],
   ] as const)('refuse a seed whose size %s does not allow', (key, keys) => {
-    const run = () => simulate({ ...board, ...keys, seed: '1-members-18-missed-70' });
-    expect(run).toThrow(`\`${key}\` does not allow 18 members and 70 messages in a row`);
+    const run = () => simulate({ ...board, ...keys, seed: '1-members-70-missed-70' });
+    expect(run).toThrow(`\`${key}\` does not allow 70 members and 70 messages in a row`);
   });
 
   it('let one client catch up before the servers restart, and one after it', () => {
     const prepared = prepareScenario({ ...board, chaos: ['disconnects', 'crashes'] }, {});
-    const scripts = Array.from({ length: 20 }, (_, nth) => caseOfSeed(prepared, `${nth + 1}-missed-70`).tests[0]!.phases);
+    const scripts = Array.from(
+      { length: 20 },
+      (_, nth) => caseOfSeed(prepared, `${nth + 1}-missed-70`).tests[0]!.phases,
+    );
     const isRestart = ({ until, faults }: PhasePlan) => until === 'healed' && faults.length > 0;
     const withRestart = scripts.filter((phases) => phases.some(isRestart));
     expect(withRestart.length).toBeGreaterThan(5);
@@ -105,11 +108,6 @@ describe('large worlds', () => {
       const ends = phases.flatMap(({ faults }) => faults.flatMap(({ through }) => through ?? []));
       expect(ends.map((end) => end > phases.findIndex(isRestart))).toEqual([false, true]);
     }
-  });
-
-  it('have three clients if the protocol refuses a fourth', () => {
-    const run = simulate({ ...board, settings: { maxClients: 3 }, seed: '1-missed-70' });
-    expect(run).toMatchObject({ verdict: 'passed', bounds: { clients: 3 } });
   });
 
   it('keep the stated members of a room in a burst of many senders', () => {

@@ -54,12 +54,20 @@ function hasPeers(input: ChaosInput): boolean {
 }
 
 const ladders: Readonly<Record<LargeSize, Ladder>> = {
-  members: { first: 5, last: 100_000, unit: 'member(s)', limitsOf: (input) => (hasPeers(input) ? [['protocol', maxPeers]] : []) },
+  members: {
+    first: 5,
+    last: 100_000,
+    unit: 'member(s)',
+    limitsOf: (input) => (hasPeers(input) ? [['protocol', maxPeers]] : []),
+  },
   missed: {
     first: 70,
     last: 100_000,
     unit: 'message(s) in a row',
-    limitsOf: (input) => [...ifStated(input, ['workload.broadcasts', 0]), ['topology.retention', input.scenario.topology.retention]],
+    limitsOf: (input) => [
+      ...ifStated(input, ['workload.broadcasts', 0]),
+      ['topology.retention', input.scenario.topology.retention],
+    ],
   },
   rooms: { first: 18, last: 10_000, unit: 'room(s)' },
   senders: {

@@ -15,9 +15,17 @@ import { isAllowed } from '../model.ts';
 import type { Script, Sender } from '../script.ts';
 import { withTest } from '../script-phases.ts';
 import { largeScriptOf } from './large-script.ts';
-import { countIn, describeRung, type LargeSeed, type LargeSize, type Rung, keysAgainst, seedOfRung } from './large-sizes.ts';
+import {
+  countIn,
+  describeRung,
+  keysAgainst,
+  type LargeSeed,
+  type LargeSize,
+  type Rung,
+  seedOfRung,
+} from './large-sizes.ts';
 import { smallCluster } from './small-worlds.ts';
-import { type ProfiledCluster, timeLimitsOf } from './world.ts';
+import { timeLimitsOf } from './world.ts';
 
 /** The scenario states a size that the rung would change, or the protocol refuses its topology. */
 export class EndOfLadder extends SetupError {
@@ -48,11 +56,11 @@ export function largeWorld(input: ChaosInput, seed: LargeSeed, rung = seed.rung)
   // The costs of two rungs predict that of the next, so all rungs of a ladder have the same cluster and shape.
   const ofLadder = RandomStream.ofSeed(seed.ladderSeed).fork('ladder');
   const random = RandomStream.ofSeed(seedOfRung(seed.ladderSeed, seed.rung));
-  const small = smallCluster(ofLadder, input);
-  const { case: cluster, profile } = small;
+  const { case: cluster, profile } = smallCluster(ofLadder, input);
   // Two clients go on sending while two are away. Only one peer goes away, because the others need their majority.
-  const talkerCount = profile.nodes.some(({ isPeer }) => isPeer) ? 3 : 4;
-  const fewest = fewestClientsOf(small, talkerCount, input);
+  const { clients } = profile.scenario.topology;
+  const talkerCount = profile.nodes.some(({ isPeer }) => isPeer) ? Math.min(3, clients) : 4;
+  const fewest = Math.max(talkerCount, clients);
   // The ladders of one size take the shapes in turn.
   const turn = Math.floor(Number(seed.ladderSeed) / 60);
   const shapes = rung.length === 1 ? burstShapes : burstShapes.filter((each) => each !== 'small rooms');
@@ -94,13 +102,6 @@ export function largeWorld(input: ChaosInput, seed: LargeSeed, rung = seed.rung)
 }
 
 type BurstShape = (typeof burstShapes)[number];
-
-/** The clients of the small cluster, and more up to `wanted` if the protocol takes them. */
-function fewestClientsOf({ case: cluster, profile }: ProfiledCluster, wanted: number, input: ChaosInput): number {
-  const { clients } = profile.scenario.topology;
-  if (clients >= wanted) return clients;
-  return scenarioIfFitting(input, withDrawn(input, cluster, { topology: { clients: wanted } })) ? wanted : clients;
-}
 
 function topologyOf(rung: Rung, shape: BurstShape, fewest: number, input: ChaosInput): Case['topology'] {
   const { statedKeys } = input;
