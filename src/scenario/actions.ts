@@ -128,18 +128,20 @@ export function locatedActions<Key extends 'operations' | 'faults'>(
 /**
  * Gives each rule an id, made of verb and target: `crash-leader`, `partition-s1-to-clients`. An id that an `earlier`
  * action or a previous rule has gets a number: `crash-leader/2`. So adding a different rule changes no existing id.
+ * An entry of `subjects` takes the place of the target of the rule with that index.
  */
 export function withIds<Rule extends FaultRule>(
   rules: readonly Rule[],
   earlier: readonly ScheduledFault[] = [],
+  subjects: readonly (string | undefined)[] = [],
 ): readonly (Rule & Pick<ScheduledFault, 'id'>)[] {
   const copies = new Map<string, number>();
   for (const { id } of earlier) {
     const { copy = 1, ...first } = id;
     copies.set(ruleName(first), Math.max(copy, copies.get(ruleName(first)) ?? 0));
   }
-  return rules.map((rule) => {
-    const first = { verb: rule.verb, target: subjectLabel(rule) };
+  return rules.map((rule, index) => {
+    const first = { verb: rule.verb, target: subjects[index] ?? subjectLabel(rule) };
     const copy = (copies.get(ruleName(first)) ?? 0) + 1;
     copies.set(ruleName(first), copy);
     return { id: copy === 1 ? first : { copy, ...first }, ...rule };

@@ -15,17 +15,28 @@ import { isAllowed } from '../model.ts';
 import type { Script, Sender } from '../script.ts';
 import { withTest } from '../script-phases.ts';
 import { largeScriptOf } from './large-script.ts';
-import { countIn, describeRung, type LargeSeed, type LargeSize, type Rung, seedOfRung, topOf } from './large-sizes.ts';
-import type { ProtocolProfile } from './profile.ts';
+import {
+  countIn,
+  describeRung,
+  keysAgainst,
+  type LargeSeed,
+  type LargeSize,
+  type Rung,
+  seedOfRung,
+} from './large-sizes.ts';
 import { smallCluster } from './small-worlds.ts';
 import { timeLimitsOf } from './world.ts';
 
 /** The scenario states a size that the rung would change, or the protocol refuses its topology. */
 export class EndOfLadder extends SetupError {
-  constructor(rung: Rung) {
-    super(`the scenario or its protocol does not allow ${describeRung(rung)}`, ['seed']);
+  /** One of the `keys` of the scenario is the cause. */
+  constructor(rung: Rung, keys: readonly string[]) {
+    super(`${keys.map((key) => `\`${key}\``).join(' or ')} does not allow ${describeRung(rung)}`, ['seed']);
   }
 }
+
+/** If the scenario states these keys, a large world keeps them. */
+const topologyKeys = ['topology.clients', 'topology.members', 'topology.rooms', 'workload.senders'];
 
 /** The clients of a burst: all in one room, in rooms of a few, or only the few of a small world. */
 const burstShapes = ['one room', 'small rooms', 'few senders'] as const;
@@ -39,20 +50,28 @@ const maxUsualBytes = 500;
  * @throws EndOfLadder if there is no such world.
  */
 export function largeWorld(input: ChaosInput, seed: LargeSeed, rung = seed.rung): Case {
-  if (rung.some(({ size, count }) => count > topOf(size, input))) throw new EndOfLadder(rung);
+  const { statedKeys } = input;
+  const exceeded = rung.flatMap((each) => keysAgainst(each, input));
+  if (exceeded.length > 0) throw new EndOfLadder(rung, exceeded.slice(0, 1));
   // The costs of two rungs predict that of the next, so all rungs of a ladder have the same cluster and shape.
   const ofLadder = RandomStream.ofSeed(seed.ladderSeed).fork('ladder');
   const random = RandomStream.ofSeed(seedOfRung(seed.ladderSeed, seed.rung));
   const { case: cluster, profile } = smallCluster(ofLadder, input);
+  // Two clients go on sending while two are away. Only one peer goes away, because the others need their majority.
+  const { clients } = profile.scenario.topology;
+  const talkerCount = profile.nodes.some(({ isPeer }) => isPeer) ? Math.min(3, clients) : 4;
+  const fewest = Math.max(talkerCount, clients);
   // The ladders of one size take the shapes in turn.
   const turn = Math.floor(Number(seed.ladderSeed) / 60);
   const shapes = rung.length === 1 ? burstShapes : burstShapes.filter((each) => each !== 'small rooms');
   const shape = itemAt(shapes, turn % shapes.length);
-  const sized = withDrawn(input, cluster, { topology: topologyOf(rung, shape, profile, input) });
+  const sized = withDrawn(input, cluster, { topology: topologyOf(rung, shape, fewest, input) });
   const scenario = scenarioIfFitting(input, sized);
-  const senders = scenario && sendersOf(rung, shape, scenario);
-  if (senders === undefined) throw new EndOfLadder(rung);
-  const { statedKeys } = input;
+  const senders = scenario && sendersOf(rung, shape, talkerCount, scenario);
+  if (senders === undefined) {
+    const stated = topologyKeys.filter((key) => statedKeys.has(key));
+    throw new EndOfLadder(rung, scenario === undefined || stated.length === 0 ? [...stated, 'protocol'] : stated);
+  }
   const { workload, model, limits } = input.scenario;
   const allows = (fault: string) => seed.hasFaults && isAllowed(fault, model, classesOf(input.scenario));
   const script = largeScriptOf({
@@ -66,7 +85,7 @@ export function largeWorld(input: ChaosInput, seed: LargeSeed, rung = seed.rung)
     allows: (fault) => allows(fault) && !isEmptied(input, 'faults'),
   });
   const hasTooLittleTime = statedKeys.has('limits.virtual') && script.endUs > limits.virtualUs / 4;
-  if (hasTooLittleTime) throw new EndOfLadder(rung);
+  if (hasTooLittleTime) throw new EndOfLadder(rung, ['limits.virtual']);
   const timeLimits = timeLimitsOf(profile, script.endUs);
   const drawn = withDrawn(input, sized, {
     link: drawLink(random.fork('link'), rung, allows),
@@ -84,14 +103,13 @@ export function largeWorld(input: ChaosInput, seed: LargeSeed, rung = seed.rung)
 
 type BurstShape = (typeof burstShapes)[number];
 
-function topologyOf(rung: Rung, shape: BurstShape, small: ProtocolProfile, input: ChaosInput): Case['topology'] {
+function topologyOf(rung: Rung, shape: BurstShape, fewest: number, input: ChaosInput): Case['topology'] {
   const { statedKeys } = input;
-  const fewest = small.scenario.topology.clients;
   const roomCount = countIn(rung, 'rooms');
   const hasManySenders = shape !== 'few senders' && !statedKeys.has('topology.clients');
   const clientCount = countIn(rung, 'members') ?? (hasManySenders ? countIn(rung, 'senders') : undefined);
   const ofRooms = roomCount === undefined ? {} : { rooms: numberedRooms(roomCount) };
-  if (clientCount === undefined) return ofRooms;
+  if (clientCount === undefined) return { clients: fewest, ...ofRooms };
   const clients = Math.max(fewest, clientCount);
   const isSplit =
     shape === 'small rooms' && countIn(rung, 'members') === undefined && !statedKeys.has('topology.members');
@@ -109,14 +127,14 @@ function smallRooms(clients: number, membersPerRoom: number): readonly RoomInput
 }
 
 /** Undefined if nobody may send, or the scenario keeps the topology from the size of the rung. */
-function sendersOf(rung: Rung, shape: BurstShape, { topology, workload }: Scenario) {
+function sendersOf(rung: Rung, shape: BurstShape, talkerCount: number, { topology, workload }: Scenario) {
   const stated = typeof workload.senders === 'string' ? undefined : new Set(workload.senders);
   const sendersIn = ({ name, members }: RoomSpec): readonly Sender[] =>
     members.filter((client) => stated?.has(client) ?? true).map((client) => ({ client: `c${client}`, room: name }));
   const { rooms } = topology;
   const largest = rooms.reduce((one, other) => (other.members.length > one.members.length ? other : one));
   const all = sendersIn(largest);
-  const talkers = all.filter((_, index) => index < 2 || index === all.length - 1);
+  const talkers = all.filter((_, index) => index < talkerCount - 1 || index === all.length - 1);
   const has = (size: LargeSize, count: number) => (countIn(rung, size) ?? count) === count;
   if (talkers.length === 0 || !has('members', largest.members.length) || !has('rooms', rooms.length)) return undefined;
   const ofAllRooms = new Map(rooms.flatMap(sendersIn).map((sender) => [sender.client, sender]));
