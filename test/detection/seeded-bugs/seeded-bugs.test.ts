@@ -188,6 +188,14 @@ it.each([
   },
 );
 
+it('no crash in the shared run of a cold start excuses its loss', () => {
+  const system = systemOf('not-persisted');
+  const group = system.plan.groups.find((names) => names.includes(coldStarts.splitOff))!;
+  expect(group).toContainEqual(expect.stringMatching(/^crashes-before-a-hop\/server\//));
+  const { findings } = system.run(group, { mistake: 'overwrites-the-room' });
+  expect(findings).toContainEqual(expect.objectContaining({ check: 'acknowledged-lost', test: coldStarts.splitOff }));
+});
+
 it.each([
   ['deployed-queue', 'is-deployed-at-each-step/worker', 'stops-without-saving', 'duplicated'],
   ['queue', 'crashes-before-a-hop/worker/answer-of-broker', 'saves-past-a-job', 'lost'],

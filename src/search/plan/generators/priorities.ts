@@ -139,6 +139,7 @@ const secondRound: readonly Priority[] = [
   { kind: 'crashes-at-each-step', smoke: 'basic-steps' },
 
   { kind: 'crashes-before-a-hop', smoke: 'all' },
+  // It must follow the crashes of its run. With `persisted: false`, a later crash would excuse a gap in the history.
   { kind: 'is-split-off-in-a-cold-start', smoke: 'each-program' },
   // For mosquitto-2604: a restart discards the messages that wait for a server that is down.
   { kind: 'is-down+is-deployed', smoke: 1 },
