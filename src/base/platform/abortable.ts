@@ -6,21 +6,16 @@
  */
 import { Session } from 'node:inspector';
 import { createContext, Script } from 'node:vm';
-import { isMainThread } from 'node:worker_threads';
 import { defined } from '../assert.ts';
 import { Interrupted } from './platform.ts';
 
-// Saved before the guard replaces them.
-const nowMs = performance.now.bind(performance);
+/** Saved before the guard replaces it. */
 const exit = process.exit.bind(process);
 
 /** The file name marks the frame at which a stack of protocol code ends. */
 const callInBatch: (callback: () => void) => void = new Script('(callback) => callback()', {
   filename: 'tutti-batch',
 }).runInThisContext();
-
-/** A timer counts whole milliseconds, so it may be early. */
-const timerErrorMs = 5;
 
 /** A script reads `callback` once, so calls may nest. */
 const globals: { callback: (() => void) | undefined } = { callback: undefined };
@@ -41,39 +36,49 @@ function openContext(): NonNullable<typeof context> {
   return { session, id: defined(id, 'the id of the context') };
 }
 
-export function runWithTimeout(callback: () => void, timeoutMs: number | undefined): void {
-  if (timeoutMs === undefined) {
+/** Node runs no script in a worker that is being ended. */
+const probe = new Script('true');
+let isInterruptible = false;
+
+/** The inspector stops every abort at its own call, also one that must end the callers too. Those are passed on here. */
+export function runWithTimeout(callback: () => void, timeout: number | undefined): void {
+  if (timeout === undefined) {
     callInBatch(callback);
     return;
   }
   context ??= openContext();
-  const endMs = nowMs() + timeoutMs;
+  const { session, id } = context;
   let hasReturned = false;
   const runBatch = () => {
     callInBatch(callback);
     hasReturned = true;
   };
-  globals.callback = runBatch;
-  context.session.post('Runtime.evaluate', { expression, contextId: context.id, timeout: timeoutMs + timerErrorMs });
-  globals.callback = undefined;
-  if (hasReturned || nowMs() >= endMs) return;
-  // The end of a worker and SIGINT must abort more than this call, but the inspector stops each abort here.
-  if (!isMainThread) exit();
-  throw new Interrupted('a signal has aborted the run');
+  const evaluate = () => {
+    globals.callback = runBatch;
+    session.post('Runtime.evaluate', { expression, contextId: id, timeout });
+    globals.callback = undefined;
+  };
+  if (!isInterruptible) evaluate();
+  else if (!runUntilSigint(evaluate)) throw new Interrupted();
+  if (!hasReturned && probe.runInThisContext() !== true) exit();
 }
 
 const script = new Script(expression);
 
 export function runUntilSigint(callback: () => void): boolean {
   context ??= openContext();
+  const wasInterruptible = isInterruptible;
+  isInterruptible = true;
   globals.callback = callback;
   try {
     script.runInContext(globals, { displayErrors: false, breakOnSigint: true });
     return true;
   } catch (error) {
-    if ((error as NodeJS.ErrnoException | undefined)?.code !== 'ERR_SCRIPT_EXECUTION_INTERRUPTED') throw error;
+    const isSignal = (error as NodeJS.ErrnoException | undefined)?.code === 'ERR_SCRIPT_EXECUTION_INTERRUPTED';
+    if (!isSignal && !(error instanceof Interrupted)) throw error;
     return false;
   } finally {
+    isInterruptible = wasInterruptible;
     globals.callback = undefined;
   }
 }

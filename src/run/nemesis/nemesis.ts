@@ -28,7 +28,7 @@ import {
 import { Adversary, type AdversaryOptions } from './adversary/adversary.ts';
 import { type ChosenFault, ChosenFaults } from './chosen-faults.ts';
 import { LastInMicrosecond } from './last-in-microsecond.ts';
-import { CrashPointNames, type EventNames, type Trigger, Triggers } from './triggers.ts';
+import { CrashPointNames, type EventNames, type NamedEvent, Triggers } from './triggers.ts';
 
 /** A fault that was injected. It caused the events numbered from `after` (exclusive) to `until` (inclusive). */
 export interface InjectedFault {
@@ -384,14 +384,14 @@ export class Nemesis {
    * - If the fault kills the process whose handler is running, it is injected before the next send or disk call.
    * - Otherwise, the fault is injected when the handler has returned.
    */
-  #onTriggered(trigger: Trigger, rule: number, nth: number): void {
+  #onTriggered(trigger: NamedEvent, rule: number, nth: number): void {
     const { timing } = this.#rules[rule] as FaultRule;
     if (timing.kind !== 'after') return;
     const delayUs = this.#decisionsOf(rule, nth).inRange('delay', timing.delayUs) + this.#tripsUsOf(rule);
     if (this.#happens(rule, nth)) this.#onFaultDue(trigger, rule, nth, delayUs);
   }
 
-  #onFaultDue(trigger: Trigger, rule: number, nth: number, delayUs: number, chosen?: ChosenFault): void {
+  #onFaultDue(trigger: NamedEvent, rule: number, nth: number, delayUs: number, chosen?: ChosenFault): void {
     // The simulator uses the event's object again.
     const entry = { ...trigger.entry };
     const { nowUs, runningHost, crashPoints } = this.#simulator;

@@ -16,7 +16,7 @@ import { type EventPattern, type FaultRule, triggerEventsOf } from '../../scenar
 import type { CrashPoint, TraceEntry } from '../../simulator/index.ts';
 
 /** An event, and the name by which a recorded fault waits for it. */
-export interface Trigger {
+export interface NamedEvent {
   readonly name: string;
   readonly entry: TriggerEvent;
 }
@@ -27,7 +27,7 @@ interface TriggerOptions {
   /** The time from which a rule's relative times count, or undefined if the rule's test has not begun. */
   originOf(rule: number): number | undefined;
   /** The rule with index `rule` is triggered for the `nth` time. */
-  onTrigger(trigger: Trigger, rule: number, nth: number): void;
+  onTrigger(trigger: NamedEvent, rule: number, nth: number): void;
 }
 
 export function needsEvents(rules: readonly FaultRule[]): boolean {

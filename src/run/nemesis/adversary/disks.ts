@@ -51,12 +51,14 @@ export function corruptFiles(attack: Attack, random: RandomStream): Tactic {
  */
 export function restartStoppedNodes(attack: Attack, random: RandomStream): Tactic {
   const restart = restarterOf(attack, random);
+  // Within `onEvent`, this closure would cost an allocation for each event.
+  const restartIfStopped = (node: FaultTarget) =>
+    attack.after(briefUs(attack, random), () => {
+      if (node.hasStopped) restart(node);
+    });
   return {
     onEvent(event, node) {
-      if (event.what !== 'disk' || event.detail === undefined) return;
-      attack.after(briefUs(attack, random), () => {
-        if (node.hasStopped) restart(node);
-      });
+      if (event.what === 'disk' && event.detail !== undefined) restartIfStopped(node);
     },
   };
 }

@@ -1,6 +1,7 @@
 import { once } from 'node:events';
+import { Session } from 'node:inspector';
 import { Worker } from 'node:worker_threads';
-import { expect, it } from 'vitest';
+import { expect, it, vi } from 'vitest';
 import { runUntilSigint, runWithTimeout } from '../../../../src/base/platform/abortable.ts';
 import { isWindows } from '../../../support/platform.ts';
 
@@ -47,4 +48,14 @@ it.skipIf(isWindows)('SIGINT within a call aborts its callers too, and later cal
   await Promise.resolve();
   runWithTimeout(() => steps.push('later call'), 60_000);
   expect({ hasFinished, steps }).toEqual({ hasFinished: false, steps: ['later call'] });
+});
+
+it('a timer that fires early ends only its own call', () => {
+  const { post } = Session.prototype;
+  const early = vi.spyOn(Session.prototype, 'post').mockImplementation(function (this: Session, method, values) {
+    Reflect.apply(post, this, [method, method === 'Runtime.evaluate' ? { ...values, timeout: 1 } : values]);
+  });
+  const hasFinished = runUntilSigint(() => runWithTimeout(spin, 60_000));
+  early.mockRestore();
+  expect(hasFinished).toBe(true);
 });
