@@ -41,7 +41,7 @@ const afterField = new RegExp(`${colour} ?(?::|=>)`, 'y');
 const token = new RegExp(String.raw`${colourCode}|\\{1,4}[nrt]|[\w.~+/-]+|[\t\r -~]|\n(?=[\s"'}\]])`, 'y');
 
 /** In a stream, the next HTTP message follows a form without a delimiter. */
-const nextMessage = String.raw`(?:GET|POST|PUT|PATCH|DELETE) /|HTTP/1\.`;
+export const nextMessage = String.raw`(?:GET|POST|PUT|PATCH|DELETE) /|HTTP/1\.`;
 const wordCharacter = String.raw`[\w!#$%*+./:=?@^|~-]`;
 const word = `${wordCharacter}+?(?=${nextMessage}|(?!${wordCharacter}))`;
 /** `encodeURIComponent` keeps parentheses, and a list has commas. */

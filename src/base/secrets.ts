@@ -1,11 +1,12 @@
 /**
  * Finds credentials in texts and bytes, and replaces each of their characters with `*`. The length stays, so that
  * offsets, length fields and sequence numbers remain valid. A credential is a known value, or is recognized by its
- * name, or by its place in a URL or in a login.
+ * name, by its shape, or by its place in a URL or in a login.
  */
 
 import { passwordsIn } from './logins.ts';
 import { namedCredentialsIn } from './named-credentials.ts';
+import { tokensIn } from './token-shapes.ts';
 import { groupsIn, type OffsetRange, ValueSearch } from './value-search.ts';
 import { wireCredentialsIn } from './wire-credentials.ts';
 
@@ -90,15 +91,11 @@ class Masker {
   }
 
   #maskText(text: string): string {
-    const ranges = [...this.#rangesInText(text), ...this.#values.cutRangesIn(text)];
-    let masked = '';
-    for (const { start, end } of ranges.sort((one, other) => one.start - other.start))
-      masked = (masked + text.slice(masked.length, start)).padEnd(end, '*');
-    return masked + text.slice(masked.length);
+    return textWithMaskedRanges(text, [...this.#rangesInText(text), ...this.#values.cutRangesIn(text)]);
   }
 
   #rangesInText(text: string, onWire: readonly OffsetRange[] = []): readonly OffsetRange[] {
-    const named = [...namedCredentialsIn(text), ...onWire].filter(({ start, end }) => {
+    const named = [...namedCredentialsIn(text), ...tokensIn(text), ...onWire].filter(({ start, end }) => {
       const [firstWord = ''] = text.slice(start, end).split(' ', 1);
       return !this.#secrets.messageIds.has(firstWord);
     });
@@ -128,6 +125,18 @@ export function masked<Value>(secrets: Secrets | undefined, value: Value): Value
 /** Masks only the logins, and only at the start of the bytes. */
 export function withMaskedLogins(bytes: Buffer): Uint8Array {
   return withMaskedRanges(bytes, passwordsIn(bytes.subarray(0, overlapBytes)));
+}
+
+/** Masks only the credentials that their shape reveals. */
+export function withMaskedTokens(text: string): string {
+  return textWithMaskedRanges(text, tokensIn(text));
+}
+
+function textWithMaskedRanges(text: string, ranges: readonly OffsetRange[]): string {
+  let masked = '';
+  for (const { start, end } of ranges.toSorted((one, other) => one.start - other.start))
+    masked = (masked + text.slice(masked.length, start)).padEnd(end, '*');
+  return masked + text.slice(masked.length);
 }
 
 function withMaskedRanges(bytes: Uint8Array, ranges: readonly OffsetRange[]): Uint8Array {

@@ -13,6 +13,7 @@ import { isInProject, projectOf } from '../../base/files/project.ts';
 import { kindOfPath, readFolder, readText } from '../../base/files/read.ts';
 import { namedCredentialsIn } from '../../base/named-credentials.ts';
 import { lazySecrets, looksRandom, masked } from '../../base/secrets.ts';
+import { tokensIn } from '../../base/token-shapes.ts';
 import type { InvalidScenario, ParsedScenario, ProgramPlan } from '../../scenario/index.ts';
 import { versionsOf } from '../../scenario/programs.ts';
 import type { SystemUnderTest } from '../../simulator/index.ts';
@@ -65,6 +66,11 @@ export function credentialFinder(sources: Sources, folder: string): SystemUnderT
     const others = [...ignored, ...ofSets, ...sent].filter((value) => !isPublic(value));
     return [...new Set([...credentialsOf(sources, folder, filesRead), ...others])];
   };
+}
+
+/** The tokens of a well-known shape that stand in source files. */
+export function tokensInFiles(files: readonly string[]): readonly string[] {
+  return files.map(textOf).flatMap((text) => tokensIn(text).map(({ start, end }) => text.slice(start, end)));
 }
 
 /** Splits a value of `--set`. Only the key of a variable counts as its name, because a program may be named `auth`. */

@@ -25,7 +25,7 @@ import type { SystemUnderTest } from '../../simulator/index.ts';
 import { type Build, buildsOf } from './builds.ts';
 import { registry } from './built-in-protocols.ts';
 import { readCompose } from './compose.ts';
-import { credentialFinder, envFilesAround, withMaskedErrors } from './credentials.ts';
+import { credentialFinder, envFilesAround, tokensInFiles, withMaskedErrors } from './credentials.ts';
 import { findLargeEnvFile } from './file-sizes.ts';
 import { builtInProtocolFingerprint, fingerprintOf, programsFingerprint } from './fingerprint.ts';
 import { type LoadCheck, loadProtocol } from './load-protocol.ts';
@@ -252,8 +252,8 @@ function loadedProtocol(
 }
 
 /**
- * A user's protocol can read `process.env`, which a shell may have filled from `.env`. Without such a file it has no
- * credentials, and a `token` in its texts is a part of its algorithm.
+ * A user's protocol can read `process.env`, which a shell may have filled from `.env`. Without such a file, or a
+ * token in its source, it has no credentials, and a `token` in its texts is a part of its algorithm.
  */
 function withEnvSecrets(
   loaded: LoadedSystem,
@@ -261,7 +261,8 @@ function withEnvSecrets(
 ): LoadedSystem {
   const isOwn = [source.chosen, source.nextVersion].some((each) => each?.fingerprint !== undefined);
   const findCredentials = isOwn ? credentialFinder(source, source.folder) : undefined;
-  const values = findCredentials?.([]) ?? [];
+  if (findCredentials === undefined) return loaded;
+  const values = [...findCredentials([]), ...tokensInFiles(protocolFilesOf(source))];
   return values.length === 0 ? loaded : { ...loaded, code: { ...loaded.code, findCredentials: () => values } };
 }
 

@@ -399,3 +399,10 @@ describe('a race across an `await`', () => {
     expect(await replay(shrunkFile)).toMatchObject({ answer: 'occurs', replayed: { digest: shrunk.replayed.digest } });
   });
 });
+
+it('a token in the source of a protocol is masked in its finding', () => {
+  const protocol = protocolWith(`throw new Error('refused ghp_${'aB3'.repeat(12)}');`);
+  const finding = JSON.stringify(firstFindingOf(protocol));
+  expect(finding).toContain('refused ghp_***');
+  expect(finding).not.toContain('aB3');
+});

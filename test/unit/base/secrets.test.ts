@@ -48,6 +48,38 @@ it.each([
   expect(Buffer.from(masked(secrets, Buffer.from(text))).toString()).toBe(expected(Buffer.byteLength));
 });
 
+const header = Buffer.from('{"alg":"HS256"}').toString('base64url');
+const claims = Buffer.from('{"sub":"ann"}').toString('base64url');
+const jwt = `«${header}».«${claims}».«c2ln-bmF0_dXJl»`;
+/** The tokens are built here, so that no scanner takes this file for a leak. */
+const random = (length: number) => `«${'aB3'.repeat(length).slice(0, length)}»`;
+const keyLine = (word: string) => `-----${word} PRIVATE KEY-----`;
+
+it.each([
+  `resume with ${jwt}. /ws/${jwt}?a=b a%20${jwt} text\\n${jwt} x${jwt}`,
+  `unsigned «${header}».«${claims}». cut «${header}».«eyJz»… encrypted «${header}»..«aXY».«dGV4dA».«dGFn»`,
+  `${jwt}POST / HTTP/1.1\r\n\r\n${jwt}HTTP/1.1 200 ${jwt}C\0\0\0\r`,
+  `ghp_${random(36)} a\\nsk_live_${random(24)} \x1b[32mAIza${random(35)} AKIA«${'A2'.repeat(8)}»`,
+  `xoxb-«1234567890-»${random(24)} https://hooks.slack.com/services/${random(44)} sk-proj-${random(156)}`,
+  `${keyLine('BEGIN')}\n${random(64)}\n«ab==»\n${keyLine('END')} text`,
+  JSON.stringify(`${keyLine('BEGIN RSA')}\n${random(64)}\n${random(64)}\n${keyLine('END RSA')}`),
+  `cursor ${claims}. at SurveyJobProcessor.processEverything.run (a.js) c1-2 014df517-39d1-4453-b7b3-9930c563627c`,
+  `task_test_${'a1'.repeat(16)} npm_config_user_agent ghp_short expected ${keyLine('BEGIN')} in the file`,
+])('masks the marked parts of a token by its shape (%#)', (marked) => {
+  const text = marked.replace(/[«»]/g, '');
+  const expected = marked.replace(/«(.*?)»/g, (_, part) => '*'.repeat(part.length));
+  expect(masked(secrets, text)).toBe(expected);
+  expect(Buffer.from(masked(secrets, Buffer.from(text))).toString()).toBe(expected);
+});
+
+it.each(['eyJ', 'eyJ.', 'eyJa.a', 'ghp_', 'AIza', 'xoxb-1', `${keyLine('BEGIN')} `])(
+  'searches a megabyte of %j for tokens',
+  (part) => {
+    const text = part.repeat(2 ** 20 / part.length);
+    expect(masked(secrets, text).length).toBe(text.length);
+  },
+);
+
 it('keeps a message id under the name of a credential', () => {
   const withIds = lazySecrets(
     () => [],

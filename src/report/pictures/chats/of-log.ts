@@ -1,6 +1,7 @@
 /** The chat windows of a recorded log, for `tutti check`. */
 
 import { shorten } from '../../../base/cut.ts';
+import { withMaskedTokens } from '../../../base/secrets.ts';
 import type { NodeId, Violation } from '../../../contract/index.ts';
 import type { Recording } from '../../../run/logs/recording.ts';
 import type { ChatEvent, PicturedMessage } from './chat.ts';
@@ -78,5 +79,5 @@ function itemsAt(recording: Recording, seq: number): readonly PicturedMessage[] 
 const maxShownLength = 200;
 
 function messageOf(id: string, body = ''): PicturedMessage {
-  return { id, text: shorten(body, maxShownLength) };
+  return { id, text: shorten(withMaskedTokens(body), maxShownLength) };
 }
