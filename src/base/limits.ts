@@ -4,14 +4,16 @@
  */
 
 export const inputLimits = {
-  /** Any file that is read whole. Its bytes and its text together stay below 512 MB of memory. */
-  fileBytes: 128_000_000,
+  /** Any file that is read whole. Its text and the strings parsed from it take up to 256 MB of memory. */
+  fileBytes: 64_000_000,
   envFileBytes: 1_000_000,
   logBytes: 8_000_000_000,
-  /** A line of a log may have a message of the largest size, or a read of a million messages. */
+  /** A line of a log may have a message of the largest size, or a read of a million ids. */
   lineBytes: 32_000_000,
   /** Code that walks a value is recursive, and a few thousand levels overflow the stack. */
   jsonDepth: 1_000,
+  /** Keys count too. The size alone bounds too little: `{},` has 3 bytes, and takes 64 in memory. */
+  jsonValues: 2_000_000,
   /** A handwritten scenario has a few thousand. */
   yamlCharacters: 500_000,
   yamlDepth: 100,

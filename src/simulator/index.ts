@@ -69,7 +69,7 @@ export { type StateTracer, unreadState } from './nodes/state-recorder.ts';
 export { isPlaceholder, isStateRecord, omittedKey, placeholder } from './nodes/state-snapshot.ts';
 export type { ModuleLoader } from './runtime/modules.ts';
 export { runOutsideProcesses, runUserCode, type UserCodeResult, underOneWatchdog } from './runtime/user-code.ts';
-export { describeFullMemory } from './sandbox/memory-limit.ts';
+export { describeFullMemory, MemoryLimit } from './sandbox/memory-limit.ts';
 export { callSite, describeThrown } from './sandbox/stack-trace.ts';
 export { retryOnSpuriousTimeout } from './sandbox/time-limit.ts';
 export {

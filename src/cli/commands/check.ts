@@ -14,6 +14,7 @@ import { Recording } from '../../run/logs/recording.ts';
 import { findTimeError } from '../../run/logs/time-errors.ts';
 import { parseClaims } from '../../scenario/claims.ts';
 import { sortErrors } from '../../scenario/errors.ts';
+import { describeFullMemory, MemoryLimit } from '../../simulator/index.ts';
 import { removeEarlierReports } from '../earlier-reports.ts';
 import { defineCommand, jsonOption, type OptionValues, setOption } from '../options.ts';
 import { requireDistinctFiles } from '../pictures.ts';
@@ -65,7 +66,7 @@ function checkFiles(files: readonly string[], options: CheckOptions, terminal: T
   for (const file of files) {
     const name = nameOf(file);
     terminal.progress(`reading ${name}`);
-    recording.read(name, file === standardInput ? readLines(name, 0) : readLines(file));
+    recording.read(name, file === standardInput ? readLines(name, 0) : readLines(file), options.requireMemory);
     if (recording.errors.length > 0) throw new InputError(recording.errors);
   }
   const skippedEvents = recording.skipped.findErrors(recording.messages.texts);
@@ -75,6 +76,16 @@ function checkFiles(files: readonly string[], options: CheckOptions, terminal: T
   if (error !== undefined) throw new InputError([error]);
   terminal.progress('checking');
   return { recording, checked: checkHistory(recording, options) };
+}
+
+/** Returns a function that throws an InputError before the heap is full. A log within its size limit may not fit. */
+function memoryGuardOf(files: readonly string[]): () => void {
+  const limit = new MemoryLimit('log');
+  const remedy = 'raise --max-old-space-size in NODE_OPTIONS, or check one part at a time with --unfinished';
+  return () => {
+    if (limit.mayBeExceeded && limit.isExceeded())
+      throw InputError.of(files.map(nameOf).join(', '), `the check ${describeFullMemory()}`, remedy);
+  };
 }
 
 /** @throws InputError for a wrong claim. */
@@ -99,7 +110,7 @@ function checkAndPrint(
   const { html } = options;
   requireDistinctFiles(html === undefined ? [] : [['html', html]], files);
   removeEarlierReports([html]);
-  const claims = parseOptions(options);
+  const claims = { ...parseOptions(options), requireMemory: memoryGuardOf(files) };
   const { recording, checked } = checkFiles(files, claims, terminal);
   const summary = checkSummary(checked, files.map(nameOf));
   if (html !== undefined) {

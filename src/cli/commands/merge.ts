@@ -4,7 +4,7 @@ import { InputError } from '../../api/inputs.ts';
 import { FileError } from '../../base/files/file-error.ts';
 import { readText } from '../../base/files/read.ts';
 import { buildHash } from '../../base/installation/build-hash.ts';
-import { JsonDepthError, parseJson } from '../../base/json-text.ts';
+import { JsonLimitError, parseJson, schemaOptionsFor } from '../../base/json-text.ts';
 import { itemAt } from '../../base/lists.ts';
 import type { ExitCode } from '../../judge/exit-codes.ts';
 import { entriesOf } from '../../report/entries.ts';
@@ -68,13 +68,14 @@ function findShards(folder: string): readonly string[] {
 function readShard(file: string, untrusted: UntrustedCode, build: string): ReportFile | ScenarioError {
   const errorOf = (message: string) => usageError(file, message, 'run this shard again');
   try {
-    const data = parseJson(readText(file)) as { readonly toolVersion?: unknown; readonly build?: unknown } | null;
+    const text = readText(file);
+    const data = parseJson(text) as { readonly toolVersion?: unknown; readonly build?: unknown } | null;
     if (typeof data?.toolVersion === 'string' && (data.toolVersion !== toolVersion || data.build !== build)) {
       const writer = data.toolVersion === toolVersion ? 'build' : 'version';
       const remedy = 'run all shards and the merge with the same build';
       return usageError(file, `was written by another ${writer} of tutti`, remedy);
     }
-    const parsed = savedReportSchema.safeParse(data);
+    const parsed = savedReportSchema.safeParse(data, schemaOptionsFor(text));
     if (!parsed.success) {
       const { path, message } = itemAt(parsed.error.issues, 0);
       return errorOf(`is incomplete or damaged: ${path.join('.')}: ${message}`);
@@ -88,7 +89,7 @@ function readShard(file: string, untrusted: UntrustedCode, build: string): Repor
   } catch (error) {
     if (error instanceof InputError) return itemAt(error.errors, 0);
     if (error instanceof FileError) return fileProblem(error);
-    if (error instanceof JsonDepthError) return errorOf(`is incomplete or damaged: ${error.message}`);
+    if (error instanceof JsonLimitError) return errorOf(`is incomplete or damaged: ${error.message}`);
     // A syntax error would quote the file, which may be a link to any other.
     return errorOf(
       `is incomplete or damaged: ${error instanceof SyntaxError ? 'invalid JSON' : toError(error).message}`,

@@ -1,5 +1,6 @@
 /** Checks a recorded log of any system. Returns the findings, the log lines that show them, and the skipped checks. */
 
+import { withMaskedTokens } from '../../base/secrets.ts';
 import { MessageChecker, type MessageCounts, mergeViolations, type Persistence } from '../../checker/index.ts';
 import {
   completeGuarantees,
@@ -29,6 +30,8 @@ export interface CheckOptions extends LogDeadlines {
   readonly isComplete?: boolean | undefined;
   /** The recording begins and ends while messages are in flight. Those need not arrive. */
   readonly isUnfinished?: boolean | undefined;
+  /** Called before each event. It may throw to end the check. */
+  readonly requireMemory?: () => void;
 }
 
 /** The lines of the log that show a finding. */
@@ -192,7 +195,10 @@ export function checkerOf(
     timeOf: (seq) => (isOneFile ? recording.timeUsOf(Math.ceil(seq)) : undefined),
     nameOfNode: (node) => recording.nodes.textOf(node),
   });
-  for (const event of historyOf(recording, settings)) checker.record(event);
+  for (const event of historyOf(recording, settings)) {
+    options.requireMemory?.();
+    checker.record(event);
+  }
   return checker;
 }
 
@@ -210,6 +216,8 @@ function withEvidence(recording: Recording, finding: Violation, isComplete: bool
   const event = Math.min(Math.ceil(finding.event), recording.length);
   return {
     ...finding,
+    description: withMaskedTokens(finding.description),
+    ...(finding.notes && { notes: finding.notes.map(withMaskedTokens) }),
     event,
     test: null,
     faults: [],

@@ -267,16 +267,31 @@ export const exampleLine = 'a line looks like {"event":"delivered","node":"alice
 
 /** Returns the event, or what is wrong with its fields. `fields.event` must be one of `eventKinds`. */
 export function parseEvent(fields: LineFields): HistoryLine | LineMistake {
-  const parsed = lineSchema.safeParse(fields);
+  const parsed = lineSchema.safeParse(firstInvalidSliceOf(fields) ?? fields);
   if (parsed.success) return parsed.data;
   return { message: describeMistake(fields, itemAt(parsed.error.issues, 0)), remedy: exampleLine };
+}
+
+const sliceLength = 10_000;
+
+/** The schema describes each invalid item of a list, in a kilobyte of memory. So long lists are first tried in slices. */
+function firstInvalidSliceOf(fields: LineFields): LineFields | undefined {
+  const lists = Object.keys(fields).filter((key) => Array.isArray(fields[key]) && fields[key].length > sliceLength);
+  const itemsOf = (key: string) => fields[key] as readonly unknown[];
+  const length = Math.max(0, ...lists.map((key) => itemsOf(key).length));
+  for (let start = 0; start < length; start += sliceLength) {
+    const slices = lists.map((key) => [key, itemsOf(key).slice(start, start + sliceLength)]);
+    const sliced = { ...fields, ...Object.fromEntries(slices) };
+    if (!z.validate(lineSchema, sliced)) return sliced;
+  }
+  return undefined;
 }
 
 /** A quick test for JSON numbers with 16 or more digits, which may exceed 2^53 and lose precision. */
 const largeValue = /[:,[]\s*-?\d{16}/;
 const largeInteger = /^-?[1-9]\d{15,}$/;
 
-/** `JSON.parse` rounds integers beyond 2^53, so this parser returns those as text. @throws SyntaxError or JsonDepthError */
+/** `JSON.parse` rounds integers beyond 2^53, so this parser returns those as text. @throws SyntaxError or JsonLimitError */
 export function parseKeepingIntegers(json: string): unknown {
   if (!largeValue.test(json)) return parseJson(json);
   return parseJson(json, (_key, value, { source = '' }) => (largeInteger.test(source) ? source : value));

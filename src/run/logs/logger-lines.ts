@@ -6,7 +6,7 @@
 import editDistance from 'damerau-levenshtein';
 import { visit } from 'jsonc-parser';
 import { withoutColors } from '../../base/escape.ts';
-import { JsonDepthError, walkBrackets } from '../../base/json-text.ts';
+import { JsonLimitError, walkBrackets } from '../../base/json-text.ts';
 import { isMapping } from '../../scenario/values/fields.ts';
 import { didYouMean, quoteValue } from '../../scenario/values/wording.ts';
 import {
@@ -35,8 +35,8 @@ export function readLine(text: string): LoggedLine {
   try {
     data = objectIn(text);
   } catch (error) {
-    if (!(error instanceof JsonDepthError)) throw error;
-    return mistakeOf(error.message, 'log a flatter value, or a hash of it');
+    if (!(error instanceof JsonLimitError)) throw error;
+    return mistakeOf(error.message, 'log a smaller value, or a hash of it');
   }
   if (data === undefined) return readPlainText(text);
   const fields = withoutNulls(unwrapped(data));
@@ -56,13 +56,13 @@ function mistakeOf(message: string, remedy: string): LoggedLine {
   return { kind: 'mistake', mistake: { message, remedy } };
 }
 
-/** Undefined if the text is not one JSON object. @throws JsonDepthError */
+/** Undefined if the text is not one JSON object. @throws JsonLimitError */
 function objectIn(text: string): LineFields | undefined {
   if (!text.startsWith('{')) return undefined;
   try {
     return parseKeepingIntegers(text) as LineFields;
   } catch (error) {
-    if (error instanceof JsonDepthError) throw error;
+    if (error instanceof JsonLimitError) throw error;
     return undefined;
   }
 }
@@ -180,7 +180,7 @@ function readPlainText(text: string): LoggedLine {
   if (hasEvent && start > 0 && fieldsOf(text.slice(start)) !== undefined)
     return mistakeOf(
       `expected one JSON object, found ${quoteValue(text.slice(0, start))} before it`,
-      'let the logger write only JSON; for `docker compose logs`, pass --no-log-prefix',
+      'let the logger write only JSON',
     );
   // A line that has lost its end or its start need not show its event. A crash may leave zeros in place of lines.
   const isDamaged = /^\{\s*"/.test(text) || text.includes('\0') || isEndOfObject(text);

@@ -22,27 +22,12 @@ import {
 } from './line.ts';
 import { looksLikeEpochSeconds, timeForms, timeOfLine } from './line-time.ts';
 import { readLine } from './logger-lines.ts';
+import { findFormatOfFile, findFormatOfLine } from './other-formats.ts';
 import { SkippedLines } from './skipped-lines.ts';
 import { TimeSurvey } from './time-survey.ts';
 
 /** Parsing stops after this many errors. */
 const maxErrors = 5;
-
-/** Common file formats other than JSON Lines, which are recognized by their first line. */
-const otherFormats: readonly { has(line: string): boolean; message: string; remedy: string }[] = [
-  {
-    // The gzip magic number. Its second byte is not valid UTF-8, so it is read as U+FFFD.
-    has: (line) => line.startsWith('\u001f\ufffd'),
-    message: 'the file is compressed',
-    remedy: 'unpack it first, for example with gunzip',
-  },
-  { has: (line) => line.includes('\0'), message: 'the file is not UTF-8 text', remedy: 'save it as UTF-8' },
-  {
-    has: (line) => /^\[\s*(\{|$)/.test(line),
-    message: 'the file is one JSON list',
-    remedy: "write one object on each line, for example with jq -c '.[]'",
-  },
-];
 
 /** Interns strings: numbers them from 0. */
 class Names {
@@ -138,7 +123,7 @@ export class Recording {
   readonly #originalBodies = integers();
 
   /** Parses one file and appends its events. The same node name in several files refers to the same node. */
-  read(file: string, lines: Iterable<string>): void {
+  read(file: string, lines: Iterable<string>, requireMemory?: () => void): void {
     const recorded: RecordedFile = { name: file, start: this.length, end: this.length };
     this.files.push(recorded);
     const skippedBefore = this.skipped.count;
@@ -146,13 +131,14 @@ export class Recording {
     let cutOff: ScenarioError | undefined;
     let loneBraceLine: number | undefined;
     for (const untrimmed of lines) {
+      requireMemory?.();
       line++;
       const text = untrimmed.trim();
       if (text === '') continue;
       const location = { file, line, column: 1 };
-      const other = line === 1 ? otherFormats.find(({ has }) => has(text)) : undefined;
-      if (other !== undefined) {
-        this.errors.push(errorAt(location, other.message, other.remedy));
+      const fileFormat = line === 1 ? findFormatOfFile(text) : undefined;
+      if (fileFormat !== undefined) {
+        this.errors.push(errorAt(location, fileFormat.message, fileFormat.remedy));
         return;
       }
       if (cutOff !== undefined) this.errors.push(cutOff);
@@ -162,6 +148,11 @@ export class Recording {
       const mistake = this.#addLine(text, location);
       recorded.end = this.length;
       if (mistake === undefined) continue;
+      const lineFormat = findFormatOfLine(text);
+      if (lineFormat !== undefined) {
+        this.errors.push(errorAt(location, lineFormat.message, lineFormat.remedy));
+        return;
+      }
       const error = errorAt(location, mistake.message, mistake.remedy);
       if (mistake.isIncomplete) cutOff = error;
       else this.errors.push(error);

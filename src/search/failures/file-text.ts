@@ -3,10 +3,10 @@
 import type { z } from 'zod';
 import { unlessFileError } from '../../base/files/file-error.ts';
 import { readText } from '../../base/files/read.ts';
-import { JsonDepthError, parseJson } from '../../base/json-text.ts';
+import { JsonLimitError, parseJson, schemaOptionsFor } from '../../base/json-text.ts';
 import { errorAt } from '../../scenario/errors.ts';
 import type { ScenarioError } from '../../scenario/index.ts';
-import { didYouMean } from '../../scenario/values/wording.ts';
+import { didYouMean, quoteValue } from '../../scenario/values/wording.ts';
 import { type Failure, failureFormat, readableFormats, type SavedRun } from './failure.ts';
 import { runText } from './file-data.ts';
 import { withStoredPaths, withUsablePaths } from './file-paths.ts';
@@ -47,7 +47,7 @@ export function readUnlessOtherJson(text: string, file: string): Failure | Saved
       format > failureFormat ? 'update tutti' : 'run tutti explore again to write a new failure file',
     );
   }
-  const parsed = runFileSchema.safeParse(withCurrentFields(data));
+  const parsed = runFileSchema.safeParse(withCurrentFields(data), schemaOptionsFor(text));
   if (!parsed.success) return schemaError(parsed.error.issues, text, file);
   return withCurrentNames(withUsablePaths(parsed.data, file));
 }
@@ -64,7 +64,7 @@ function schemaError(issues: readonly z.core.$ZodIssue[], text: string, file: st
   const missing = issues.flatMap(({ path: other }) => (other.length === path.length + 1 ? String(other.at(-1)) : []));
   return errorAt(
     locationOfValue(text, file, [...path, key]),
-    `unknown key "${key}"${didYouMean(key, missing)}`,
+    `unknown key ${quoteValue(key)}${didYouMean(key, missing)}`,
     remedy,
   );
 }
@@ -72,7 +72,7 @@ function schemaError(issues: readonly z.core.$ZodIssue[], text: string, file: st
 function jsonSyntaxError(error: SyntaxError, text: string, file: string): ScenarioError {
   const errorAtOffset = (offset: number, message: string) =>
     errorAt(locationAt(text, file, offset), message, 'use the file as tutti wrote it');
-  if (error instanceof JsonDepthError) return errorAtOffset(error.offset, error.message);
+  if (error instanceof JsonLimitError) return errorAtOffset(error.offset, error.message);
   const { offset, isTruncated } = syntaxErrorIn(text);
   return errorAtOffset(offset, isTruncated ? 'the file is incomplete' : 'the file is not valid JSON');
 }

@@ -1,21 +1,41 @@
 /** Finds values and syntax errors in JSON text, so that an error can name a line and a column. */
 
-import { type Node as JsonNode, parseTree, visit } from 'jsonc-parser';
+import { visit } from 'jsonc-parser';
 import { walkBrackets } from '../../base/json-text.ts';
 import type { SourceLocation } from '../../scenario/index.ts';
 
 /** A path from the root of a JSON value: object keys and array indices. */
 export type JsonPath = readonly (string | number)[];
 
-/** The position of the value at a path, or of the nearest enclosing value that exists. The text must be valid JSON. */
+/**
+ * The position of the value at a path, or of the nearest enclosing value that exists. The text must be valid JSON. If a
+ * key is repeated, the last one counts, as in `JSON.parse`. Builds no tree, which would take 50 times the text's memory.
+ */
 export function locationOfValue(text: string, file: string, path: JsonPath): SourceLocation {
-  let node = treeOf(text);
-  for (const segment of path) {
-    const child = childOf(node, segment);
-    if (child === undefined) break;
-    node = child;
+  let found = 0;
+  let depth = 0;
+  const onValue = (offset: number, pathOf: () => JsonPath) => {
+    if (depth <= path.length && pathOf().every((segment, index) => segment === path[index])) found = offset;
+  };
+  const onBegin = (offset: number, _length: number, _line: number, _column: number, pathOf: () => JsonPath) => {
+    onValue(offset, pathOf);
+    depth++;
+  };
+  const onEnd = () => void depth--;
+  try {
+    visit(text, {
+      onObjectBegin: onBegin,
+      onArrayBegin: onBegin,
+      onObjectEnd: onEnd,
+      onArrayEnd: onEnd,
+      onLiteralValue: (_value, offset, _length, _line, _column, pathOf) => onValue(offset, pathOf),
+    });
+  } catch (error) {
+    // Deep nesting overflows the parser's stack.
+    if (!(error instanceof RangeError)) throw error;
+    found = 0;
   }
-  return locationAt(text, file, node?.offset ?? 0);
+  return locationAt(text, file, found);
 }
 
 /**
@@ -29,7 +49,6 @@ export function syntaxErrorIn(text: string): { readonly offset: number; readonly
   return { offset: isTruncated ? text.length : offset, isTruncated };
 }
 
-/** Builds no tree, which would take 50 times the memory of the text. */
 function firstInvalidTokenIn(text: string): { readonly offset: number; readonly length: number } {
   const token = { offset: 0, length: 0 };
   // Only an exception stops the parser.
@@ -45,24 +64,12 @@ function firstInvalidTokenIn(text: string): { readonly offset: number; readonly 
 }
 
 export function locationAt(text: string, file: string, offset: number): SourceLocation {
-  const before = text.slice(0, offset).split('\n');
-  return { file, line: before.length, column: (before.at(-1)?.length ?? 0) + 1 };
-}
-
-/** Undefined if the text is nested so deeply that the parser overflows the stack. */
-function treeOf(text: string): JsonNode | undefined {
-  try {
-    return parseTree(text);
-  } catch (error) {
-    if (error instanceof RangeError) return undefined;
-    throw error;
+  let line = 1;
+  let lineStart = 0;
+  for (let index = 0; index < offset; index++) {
+    if (text[index] !== '\n') continue;
+    line++;
+    lineStart = index + 1;
   }
-}
-
-/** If a key is repeated, the last one counts, as in `JSON.parse`. The library's own lookup takes the first. */
-function childOf(node: JsonNode | undefined, segment: string | number): JsonNode | undefined {
-  if (node?.type === 'array') return typeof segment === 'number' ? node.children?.[segment] : undefined;
-  const properties = node?.children?.map(({ children = [] }) => children);
-  const [, value] = properties?.findLast(([key]) => key?.value === segment) ?? [];
-  return value;
+  return { file, line, column: offset - lineStart + 1 };
 }

@@ -42,8 +42,8 @@ const explainedShrunkRun = z.looseObject({ found: explainedRun });
 /** The step before the schema, which would drop former fields. Invalid data is returned as it is. */
 export function withCurrentFields(data: { readonly format?: unknown }): unknown {
   if (data.format !== formerFormat) return data;
-  const run = explainedRun.safeParse(data).data ?? data;
-  return explainedShrunkRun.safeParse(run).data ?? run;
+  const run = z.validate(explainedRun, data) ? explainedRun.parse(data) : data;
+  return z.validate(explainedShrunkRun, run) ? explainedShrunkRun.parse(run) : run;
 }
 
 /** The step after the schema. The paths must be relative to the working folder. */

@@ -17,8 +17,11 @@ export const eventsPerMemoryCheck = 4;
 const intervalMs = 2;
 let nextMeasurementMs = 0;
 
-/** The repetition of a run that was cut off must get as far as that run, although it also records a trace. */
-const shares = { run: 0.65, repetition: 0.8 };
+/**
+ * The repetition of a run that was cut off must get as far as that run, although it also records a trace. The next line
+ * of a log may need half of a heap of 512 MB.
+ */
+const shares = { run: 0.65, repetition: 0.8, log: 0.4 };
 
 /** Without this margin, a run just below its limit would collect garbage at each check. */
 const garbageShare = 0.05;

@@ -19,16 +19,16 @@ function folderWith(file: string, sizeBytes: number, others: Record<string, stri
 }
 
 it.skipIf(isWindows).each([
-  ['run big.yaml', 'big.yaml', inputLimits.fileBytes, '128 MB'],
-  ['replay big.json', 'big.json', inputLimits.fileBytes, '128 MB'],
-  ['merge shards', 'shards/report-1-of-1.json', inputLimits.fileBytes, '128 MB'],
+  ['run big.yaml', 'big.yaml', inputLimits.fileBytes, '64 MB'],
+  ['replay big.json', 'big.json', inputLimits.fileBytes, '64 MB'],
+  ['merge shards', 'shards/report-1-of-1.json', inputLimits.fileBytes, '64 MB'],
   ['check big.jsonl', 'big.jsonl', inputLimits.logBytes, '8 GB'],
-  ['run tutti.yaml', 'compose.yaml', inputLimits.fileBytes, '128 MB'],
+  ['run tutti.yaml', 'compose.yaml', inputLimits.fileBytes, '64 MB'],
   ['run tutti.yaml', '.env', inputLimits.envFileBytes, '1 MB'],
   ['run node.yaml', '.env', inputLimits.envFileBytes, '1 MB'],
   ['run node.yaml', '.env.local', inputLimits.envFileBytes, '1 MB'],
-  ['run outer.yaml', 'included.yaml', inputLimits.fileBytes, '128 MB'],
-  ['run outer.yaml', 'extended.yaml', inputLimits.fileBytes, '128 MB'],
+  ['run outer.yaml', 'included.yaml', inputLimits.fileBytes, '64 MB'],
+  ['run outer.yaml', 'extended.yaml', inputLimits.fileBytes, '64 MB'],
   ['run outer.yaml', 'variables', inputLimits.envFileBytes, '1 MB'],
 ])('%s refuses %s by its size', async (command, file, limit, stated) => {
   const folder = folderWith(file, limit + 1, {
@@ -47,7 +47,7 @@ it.skipIf(isWindows).each([
 });
 
 it.skipIf(isWindows).each([
-  ['replay', '/dev/zero: the file is larger than the limit of 128 MB'],
+  ['replay', '/dev/zero: the file is larger than the limit of 64 MB'],
   ['check', '/dev/zero:1:1: the line is longer than the limit of 32 MB'],
 ])('%s refuses an endless input', async (command, error) => {
   const { code, err } = await tutti(temporaryFolder(), [command, '/dev/zero'], { environment });
@@ -64,6 +64,32 @@ it.each([
     command.split(' '),
   );
   expect([code, err]).toEqual([2, expect.stringContaining(error)]);
+});
+
+const listOf = (item: string, count: number) => `[${`${item},`.repeat(count - 1)}${item}]`;
+/** Each `{}` counts twice. */
+const mostObjects = inputLimits.jsonValues / 2 - 100;
+const tooMany = 'the JSON has more than 2000000 keys and values';
+
+it.each([
+  ['check', tooMany, () => `{"level":30,"data":${listOf('{}', 10_000_000)}}`],
+  ['replay', tooMany, () => `{"data":${listOf('{}', 20_000_000)}}`],
+  ['check', 'expected a list of names', () => `{"event":"read","node":"a","messages":${listOf('{}', mostObjects)}}`],
+  ['replay', 'toolVersion: ', () => `{"format":14,"case":{"pins":${listOf('{}', mostObjects)}}}`],
+  ['replay', 'big.json:60000001:1: ', () => `${'\n'.repeat(60_000_000)}x`],
+])('%s ends with "%s" under a heap of 512 MB', async (command, error, textOf) => {
+  const { code, err } = await tutti(temporaryFolder({ 'big.json': textOf() }), [command, 'big.json'], {
+    environment: { NODE_OPTIONS: '--max-old-space-size=512' },
+  });
+  expect([code, err]).toEqual([2, expect.stringContaining(error)]);
+});
+
+it('check ends with an error before a log fills the heap', async () => {
+  const body = 'x'.repeat(100_000);
+  const lineOf = (_: unknown, message: number) => JSON.stringify({ event: 'broadcast', node: 'ann', message, body });
+  const log = Array.from({ length: 1_200 }, lineOf).join('\n');
+  const { code, err } = await tutti(temporaryFolder({ log }), ['check', 'log'], { environment });
+  expect([code, err]).toEqual([2, expect.stringContaining('log: the check ran out of memory (the heap has 100 MB)')]);
 });
 
 it('replay needs little memory to find where a large file breaks off', async () => {

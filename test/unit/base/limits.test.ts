@@ -13,6 +13,7 @@ const rows: Record<keyof typeof inputLimits, string> = {
   logBytes: 'A log',
   lineBytes: 'A line of a log',
   jsonDepth: 'Nested lists and objects',
+  jsonValues: 'Keys and values',
   clients: 'Clients',
   devices: 'Devices of one user',
   instancesOfProgram: 'Instances of one program',

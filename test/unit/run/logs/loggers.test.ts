@@ -172,10 +172,10 @@ describe('a line between the events', () => {
     [got + got, 'the line is not valid JSON'],
     [got.slice(12), 'expected one JSON object'],
     ['\0\0\0', 'expected one JSON object'],
-    [`app-1  | ${got}`, 'found "app-1  | " before it'],
+    [`app-1  | ${got}`, 'the prefix of `docker compose logs`'],
     [`[${got}]`, 'expected one JSON object'],
     ["{'event': 'delivered', 'node': 'bob'}", 'the line is not valid JSON'],
-    ['level=info event=delivered node=bob', 'expected one JSON object'],
+    ['level=info event=delivered node=bob', 'the format logfmt'],
     [`{"state":${'['.repeat(inputLimits.jsonDepth)}`, 'more than 1000 lists or objects are nested'],
   ])('is a mistake if it may be a damaged event (%#)', async (damaged, message) => {
     expect(await check([sent, damaged, got])).toMatchObject({
@@ -205,6 +205,15 @@ it('a file without any event is a mistake, also beside a log', async () => {
   const folder = temporaryFolder({ log: `${sent}\n${got}`, other: 'hello\n{"msg":"listening"}\n' });
   const { code, err } = await tuttiIn(folder, ['check', 'log', 'other']);
   expect([code, err]).toEqual([2, expect.stringContaining('other:1:1: no line of this file has an event of tutti')]);
+});
+
+it('a token in a body reaches neither the terminal nor the page', async () => {
+  const token = `ghp_${'aB3'.repeat(12)}`;
+  const log = [sent, got, line('delivered', 'bob', 'hi', { body: `hi ${token}` })].join('\n');
+  const folder = temporaryFolder({ log });
+  const { out } = await tuttiIn(folder, ['check', 'log', '--complete', '--html', 'page.html']);
+  expect(out).toContain('hi ghp_***');
+  expect(out + readFileSync(join(folder, 'page.html'), 'utf8')).not.toContain('aB3aB3');
 });
 
 it('null stands for a missing field', async () => {

@@ -35,9 +35,28 @@ describe('a log', () => {
   });
 
   it('of another format is named once', () => {
-    expect(errorsOf('\u001f\ufffd\b', 'x')).toEqual(['chat.jsonl:1:1: the file is compressed']);
-    expect(errorsOf('\ufffd\ufffd{\0"\0', '\0')).toEqual(['chat.jsonl:1:1: the file is not UTF-8 text']);
+    expect(errorsOf('\u001f\ufffd\b', 'x')).toEqual(['chat.jsonl:1:1: the file is compressed with gzip']);
+    expect(errorsOf('\ufffd\ufffd{\0"\0', '\0')).toEqual(['chat.jsonl:1:1: the file is UTF-16 text']);
+    expect(errorsOf('(\ufffd/\ufffd\0', 'x')).toEqual(['chat.jsonl:1:1: the file is compressed with zstd']);
+    expect(errorsOf('\x7fELF\0', 'x')).toEqual(['chat.jsonl:1:1: the file is not UTF-8 text']);
+    expect(errorsOf('time,event,node', '1,joined,ann')).toEqual(['chat.jsonl:1:1: the file is CSV']);
     expect(errorsOf('[', '{', '"event": "delivered"')).toEqual(['chat.jsonl:1:1: the file is one JSON list']);
+  });
+
+  it.each([
+    [JSON.stringify({ log: `${shown}\n`, stream: 'stdout' }), "Docker's json-file", 'jq -j .log'],
+    [JSON.stringify({ MESSAGE: shown, __CURSOR: 's=1' }), 'journalctl', '-o cat'],
+    [`[pod/client-1/app] ${shown}`, 'kubectl logs', '--prefix=false'],
+    [`\x1b[36mapp-1  | \x1b[0m${shown}`, 'docker compose logs', '--no-log-prefix'],
+    [`2026-06-01T10:00:00.1Z stdout F ${shown}`, 'CRI', '-f4-'],
+    [`2026-06-01T10:00:00.1Z ${shown}`, 'timestamp', '-f2-'],
+    ['  "event": "delivered",', 'several lines', 'jq -c .'],
+    ['time=2026-06-01T10:00:00Z level=INFO event=fault scope=crash', 'logfmt', 'slog.NewJSONHandler'],
+    ['2026/06/01 10:00:00 INFO got event=delivered node=ann message=m1', 'logfmt', 'slog.NewJSONHandler'],
+  ])('with lines such as %s has one error, with their format and its remedy', (line, format, remedy) => {
+    expect(read('level=info msg=listening', line, line).errors).toMatchObject([
+      { line: 2, message: expect.stringContaining(format), remedy: expect.stringContaining(remedy) },
+    ]);
   });
 
   it('may begin with a byte order mark, have Windows line ends, or be empty', () => {
