@@ -1,6 +1,5 @@
 /** Looks at JSON text before it is parsed. The text may be invalid or incomplete. */
 
-import type { z } from 'zod';
 import { inputLimits } from './limits.ts';
 
 /** Thrown in place of parsing. It is a `SyntaxError`, so callers that expect invalid JSON also handle it. */
@@ -35,7 +34,7 @@ export function parseJson(text: string, reviver?: Reviver): unknown {
  * long text it must stop at the first one. For a short text, the other mistakes may explain the first. zod
  * calls this option internal, so `input-limits.test.ts` checks that it works.
  */
-export function schemaOptionsFor(text: string): z.core.ParseContextInternal<z.core.$ZodIssue> {
+export function schemaOptionsFor(text: string): object {
   return { abortEarly: text.length > 100_000 };
 }
 
