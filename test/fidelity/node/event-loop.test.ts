@@ -5,6 +5,10 @@ it('runs callbacks in the order and context of real Node, and exits when nothing
   expect(expectSameOutput('event-loop.cjs', { seeds: [1, 2] }).at(-3)).toMatch(/^main thread/);
 });
 
+it('reads its own clocks in histograms, events and the times of files', () => {
+  expectSameOutput('clocks.cjs');
+});
+
 it('fails to start a child process as real Node does without the command', () => {
   expectSameOutput('child-processes.cjs');
 });

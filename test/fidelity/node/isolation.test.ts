@@ -109,6 +109,36 @@ it('reports no garbage collection to a PerformanceObserver', () => {
   expect(lines).toEqual(['0']);
 });
 
+it('reports no HTTP/2 session to a PerformanceObserver', () => {
+  const { lines } = runSource(`const http2 = require('node:http2');
+    new PerformanceObserver((list) => console.log(list.getEntries()[0].name)).observe({ type: 'http2' });
+    const server = http2.createServer((request, response) => response.end()).listen(80);
+    const session = http2.connect('http://127.0.0.1');
+    session.request().resume().on('close', () => session.close(() => server.close(() => console.log('closed'))));`);
+  expect(lines).toEqual(['closed']);
+});
+
+it('slides the window of a histogram by whole chunks of virtual time', () => {
+  const { lines } = runSource(`const { createSlidingWindowHistogram } = require('node:perf_hooks');
+    const window = createSlidingWindowHistogram({ chunks: 2, chunkDuration: 10_000 });
+    for (const seconds of [9, 11]) setTimeout(() => window.record(1), seconds * 1_000);
+    for (const seconds of [19, 21, 29, 31]) setTimeout(() => console.log(window.snapshot().count), seconds * 1_000);`);
+  expect(lines).toEqual(['2', '1', '1', '0']);
+});
+
+it('spends virtual time on Argon2, by its memory and passes', () => {
+  const { lines } = runSource(`const start = performance.now();
+    const options = { message: 'a', nonce: 'sixteen-byte-salt', parallelism: 1, tagLength: 32, memory: 16_384, passes: 3 };
+    require('node:crypto').argon2('argon2id', options, () => console.log(performance.now() - start));`);
+  expect(Number(lines[0])).toBeGreaterThan(20);
+});
+
+it('shows no certificate and no descriptor of the real machine', () => {
+  const { lines } = runSource(`console.log(require('node:tls').getCACertificates('system').length);
+    for (const fd of [1, 2]) try { new (require('node:net').Socket)({ fd }) } catch (error) { console.log(error.message) }`);
+  expect(lines).toEqual(['0', 'Unsupported fd type: FILE', 'Unsupported fd type: FILE']);
+});
+
 it('shows no real memory in a new buffer', () => {
   const { lines } = runSource(`for (const allocate of [Buffer.allocUnsafe, Buffer.allocUnsafeSlow])
     console.log(Array.from({ length: 99 }, () => allocate(3000)).some((bytes) => bytes.some(Boolean)));`);

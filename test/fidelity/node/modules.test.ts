@@ -71,6 +71,14 @@ it('has the dates, formats, contexts and random values of a Node in UTC', () => 
   expectSameOutput('globals.cjs');
 });
 
+it('has a `sessionStorage`, and no `localStorage`', () => {
+  const source = `console.log(sessionStorage.length, typeof localStorage, sessionStorage instanceof Storage);
+    sessionStorage.setItem('user', 1);
+    sessionStorage.room = 'general';
+    console.log(JSON.stringify(sessionStorage), sessionStorage.getItem('none'));`;
+  expectSameOutput('main.cjs', { files: { 'main.cjs': source }, seeds: [1, 2] });
+});
+
 it('keeps the constructors and the properties of the functions that it replaces', () => {
   expectSameOutput('functions.cjs');
 });

@@ -18,6 +18,8 @@ it.each([
   ['sqlite', `new m.DatabaseSync.prototype.constructor(':memory:', { allowExtension: true }).loadExtension('/x.so')`],
   ['ffi', `m.dlopen('/x.so')`],
   ['worker_threads', `new m.Worker.prototype.constructor('', { eval: true })`],
+  ['process', `m.binding('os').getUserInfo({})`],
+  ['process', `m.binding('fs').legacyMainResolve('/')`],
   ['process', `m._linkedBinding('x')`],
   ['process', `m.binding('tty_wrap').TTY()`],
   ['process', `({ ...m.binding('tty_wrap'), ...m.binding('tty_wrap').__proto__ }).TTY()`],

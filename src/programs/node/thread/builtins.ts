@@ -24,10 +24,14 @@ export function switchPlatform(platform: string): string {
 /** Node's private copies of the globals. Modules that load later see what is replaced here. */
 export const primordials: NodeInternal = Object.create(internal('internal/test/binding').primordials);
 
+/** The number of Node's modules whose evaluation has begun and not ended. */
+export let loadingCount = 0;
+
 /** Evaluates a `BuiltinModule` unless it has loaded. Returns its exports. */
 export function loadBuiltin(module: NodeInternal, scope: BuiltinScope): NodeInternal {
   if (module.loaded || module.loading) return module.exports;
   module.loading = true;
+  loadingCount++;
   // The importer may be the package of an addon, which sees the real platform.
   const platform = switchPlatform('linux');
   try {
@@ -35,6 +39,7 @@ export function loadBuiltin(module: NodeInternal, scope: BuiltinScope): NodeInte
     module.loaded = true;
   } finally {
     module.loading = false;
+    loadingCount--;
     switchPlatform(platform);
   }
   return module.exports;

@@ -6,7 +6,7 @@ import { monotonicUs, spendTime, startUs, wallUs } from './time.ts';
 
 const readUs = 1;
 
-function readMonotonicUs(): number {
+export function readMonotonicUs(): number {
   countClockRead();
   spendTime(readUs);
   return monotonicUs();
@@ -83,6 +83,16 @@ function replaceEventTimes(): void {
     get() {
       if (!times.has(this)) times.set(this, uptimeMs());
       return times.get(this);
+    },
+  });
+  const { inspect } = internal('internal/util/inspect');
+  Object.defineProperty(Event.prototype, inspect.custom, {
+    value(this: Event, depth: number, options: { readonly depth: number | null }) {
+      const { name } = this.constructor;
+      if (depth < 0) return name;
+      const { type, defaultPrevented, cancelable, timeStamp } = this;
+      const nested = { ...options, depth: options.depth === null ? null : options.depth - 1 };
+      return `${name} ${inspect({ type, defaultPrevented, cancelable, timeStamp }, nested)}`;
     },
   });
 }

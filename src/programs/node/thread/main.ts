@@ -8,6 +8,7 @@ import { installChildProcesses } from './child-processes.ts';
 import { installClocks } from './clocks.ts';
 import { runEventLoop } from './event-loop.ts';
 import { installFiles } from './files/index.ts';
+import { installHistograms } from './histograms.ts';
 import { restrictBindings } from './isolation/allow-list.ts';
 import { installIsolation } from './isolation/index.ts';
 import { installMessagePorts } from './messaging.ts';
@@ -30,6 +31,7 @@ function start(): void {
   installProcess();
   installChildProcesses();
   installClocks();
+  installHistograms();
   installThreadPool();
   installMessagePorts();
   installUserApi();

@@ -31,10 +31,19 @@ const bindingPatches = new Map<string, (() => void)[]>();
 // Node does not expose this binding. Only `v8.queryObjects` needs it, and that call is refused.
 const replacedBindings = new Map<string, NodeInternal>([['internal_only_v8', {}]]);
 
+let restrictBinding: ((name: string, exports: object) => void) | undefined;
+
 /** A native binding, such as `tcp_wrap`. Node's modules copy from it when they load, so replace its parts before. */
 export function binding<Exports = NodeInternal>(name: string): Exports {
+  const exports = replacedBindings.get(name) ?? internalBinding(name);
+  restrictBinding?.(name, exports);
   for (const patch of bindingPatches.get(name)?.splice(0) ?? []) patch();
-  return replacedBindings.get(name) ?? internalBinding(name);
+  return exports;
+}
+
+/** From now on, `binding` calls `restrict` before any patch, and before it returns a binding. */
+export function restrictEachBinding(restrict: (name: string, exports: object) => void): void {
+  restrictBinding = restrict;
 }
 
 /** For a binding whose properties are read-only. Only the modules that load later get the replacement. */

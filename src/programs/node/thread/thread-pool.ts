@@ -79,6 +79,7 @@ function replaceCompression(prototype: NodeInternal): void {
 
 /** Password hashes are slow on purpose. Rough microseconds on a current processor, from the arguments of the job. */
 const jobCosts: Readonly<Record<string, (args: NodeInternal[]) => number>> = {
+  Argon2Job: ([, , , , , memoryKib, passes]) => (memoryKib * passes) / 2,
   PBKDF2Job: ([, , , iterations]) => iterations / 4,
   ScryptJob: ([, , , cost, blockSize, parallelization]) => (cost * blockSize * parallelization) / 4,
 };
@@ -96,6 +97,8 @@ function replaceCryptoJobs(): void {
     };
   }
   for (const [name, costUs] of Object.entries(jobCosts)) {
+    // Node has no Argon2 if it is built with an older OpenSSL.
+    if (crypto[name] === undefined) continue;
     crypto[name] = new Proxy(crypto[name], {
       construct(Job, args) {
         const job = new Job(...args);

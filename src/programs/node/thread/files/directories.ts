@@ -1,9 +1,10 @@
 /** The functions of Node's bindings `fs` and `fs_dir` that read and change directories. */
 import { posix } from 'node:path';
 import { type FailedCall, isFailure } from '../../../machine/failure.ts';
-import type { DirectoryEntry } from '../../../machine/files/calls.ts';
-import { simulator } from '../system.ts';
-import { mutatingCall } from './descriptors.ts';
+import { type DirectoryEntry, openFlags } from '../../../machine/files/calls.ts';
+import { binding, simulator } from '../system.ts';
+import { mutatingCall, open } from './descriptors.ts';
+import { FileHandle } from './file-handle.ts';
 import { direntTypes, type Encoding, encodePath } from './formats.ts';
 import { absolute, applyUmask, directoryEntriesOf, fileKindOf, statusOf } from './paths.ts';
 import { asBindingFunction, decodePath, type FsCoroutine, type FsPath, orThrow, withoutDiskWait } from './work.ts';
@@ -31,15 +32,34 @@ export function* mkdir(path: FsPath, mode: number, isRecursive: boolean): FsCoro
   return orThrow<string | undefined | 0>(result, 'mkdir', path) || undefined;
 }
 
-function* mkdtemp(prefix: FsPath, encoding: Encoding): FsCoroutine<string | Buffer> {
+/** Tries seeded suffixes until `create` makes a new file. Returns its path, and the result of `create`. */
+function* createTemporary<Value>(prefix: string, create: (path: string) => FsCoroutine<Value>) {
   const count = suffixCharacters.length;
   for (let number = Math.floor(Math.random() * count ** 6); ; number++) {
     const suffix = Array.from({ length: 6 }, (_, nth) => suffixCharacters[Math.floor(number / count ** nth) % count]);
-    const path = decodePath(prefix) + suffix.join('');
-    const result = yield* makeOne(path, 0o700);
-    if (!isFailure(result)) return encodePath(path, encoding);
-    if (result.errno !== 'EEXIST') orThrow(result, 'mkdtemp', `${decodePath(prefix)}XXXXXX`);
+    const path = prefix + suffix.join('');
+    try {
+      return { path, result: yield* create(path) };
+    } catch (error) {
+      if ((error as NodeJS.ErrnoException).code !== 'EEXIST') throw error;
+    }
   }
+}
+
+function* mkdtemp(prefix: FsPath, encoding: Encoding): FsCoroutine<string | Buffer> {
+  const start = decodePath(prefix);
+  const { path } = yield* createTemporary(start, function* (each) {
+    orThrow(yield* makeOne(each, 0o700), 'mkdtemp', `${start}XXXXXX`);
+  });
+  return encodePath(path, encoding);
+}
+
+function* mkstemp(prefix: FsPath, encoding: Encoding, request: unknown): FsCoroutine<readonly unknown[]> {
+  const start = decodePath(prefix);
+  const flags = openFlags.O_RDWR | openFlags.O_CREAT | openFlags.O_EXCL;
+  const create = (path: string) => open(path, flags, 0o600, ['mkstemp', `${start}XXXXXX`]);
+  const { path, result: fd } = yield* createTemporary(start, create);
+  return [encodePath(path, encoding), request === binding('fs').kUsePromises ? new FileHandle(fd) : fd];
 }
 
 export function* remove(syscall: 'unlink' | 'rmdir', path: FsPath): FsCoroutine {
@@ -88,6 +108,7 @@ function recursiveListing(root: string, encoding: Encoding, hasTypes: boolean): 
 export const directoryOperations = {
   mkdir,
   mkdtemp,
+  mkstemp,
   rmdir: (path: FsPath) => remove('rmdir', path),
   unlink: (path: FsPath) => remove('unlink', path),
   rmSync: (path: FsPath, _retries: number, isRecursive: boolean) => rmSync(path, isRecursive),

@@ -1,11 +1,12 @@
-/** Replaces the bindings of Node's `fs` with the simulated file system. Unknown functions are refused. */
-import { binding, execAdvice, refuseUnsimulated, replace } from '../system.ts';
+/** Replaces the bindings of Node's `fs` with the simulated file system. The allow list refuses the rest. */
+import { BuiltinModule, binding, internal, replace } from '../system.ts';
+import { wallUs } from '../time.ts';
 import { copyOperations } from './copies.ts';
 import { close, linuxFlags, open } from './descriptors.ts';
 import { directoryOperations, opendir } from './directories.ts';
 import { FileHandle } from './file-handle.ts';
 import { validDescriptor, validMode } from './formats.ts';
-import { poolJobClasses, rebindPoolJobClasses } from './jobs.ts';
+import { poolJobClasses } from './jobs.ts';
 import { metadataByDescriptor, metadataByPath } from './metadata.ts';
 import { installNativeReaders } from './native-readers.ts';
 import { installWorkingDirectory } from './paths.ts';
@@ -19,8 +20,6 @@ const byPath: Operations = {
   ...metadataByPath,
   ...directoryOperations,
   ...copyOperations,
-  opendir,
-  opendirSync: opendir,
   open: (path, flags, mode) => open(path, linuxFlags(flags), mode),
   *openFileHandle(path, flags, mode) {
     return new FileHandle(yield* open(path, linuxFlags(flags), mode));
@@ -38,29 +37,53 @@ const byDescriptor: Operations = {
   close: (fd) => withoutDiskWait(() => close(fd)),
 };
 
-const { FSReqCallback, StatWatcher } = binding('fs');
-/** A pool job reads, writes or copies whole files in one task of Node's thread pool. */
-const classes: Readonly<Record<string, unknown>> = { FSReqCallback, StatWatcher, FileHandle, ...poolJobClasses };
+function bindingFunctionsOf(operations: Operations, adapt = (operation: FsOperation) => operation) {
+  return Object.fromEntries(
+    Object.entries(operations).map(([name, operation]) => [name, asBindingFunction(name, adapt(operation))]),
+  );
+}
 
-function replacementOf(name: string): unknown {
-  const onDescriptor = byDescriptor[name];
-  if (onDescriptor) return asBindingFunction(name, (fd, ...rest) => onDescriptor(validDescriptor(fd), ...rest));
-  if (byPath[name]) return asBindingFunction(name, byPath[name]);
-  // Not an arrow function: `name` may be a class, and `new` must reach this error too.
-  function refused(): never {
-    refuseUnsimulated(`${name} of Node's fs binding`, execAdvice());
-  }
-  return classes[name] ?? refused;
+function withValidDescriptor(operation: FsOperation): FsOperation {
+  return (fd, ...rest) => operation(validDescriptor(fd), ...rest);
+}
+
+/** These functions of `node:fs` have captured a native job class, or the real clock, when Node started. */
+const capturingFunctions = [
+  'readFile',
+  'writeFile',
+  'utimes',
+  'utimesSync',
+  'futimes',
+  'futimesSync',
+  'lutimes',
+  'lutimesSync',
+  '_toUnixTimestamp',
+];
+
+/** Loads `node:fs` again, and takes the capturing functions from that instance. Call it after the binding is replaced. */
+function reloadCapturingFunctions(): void {
+  const utilities = internal('internal/fs/utils');
+  const { toUnixTimestamp } = utilities;
+  replace(utilities, {
+    // A negative number stands for the current time.
+    toUnixTimestamp: (time: number, name?: string) =>
+      Number.isFinite(time) && time < 0 ? Math.floor(wallUs() / 1_000) / 1_000 : toUnixTimestamp(time, name),
+  });
+  const reloaded = new BuiltinModule('fs').compileForInternalLoader();
+  replace(internal('fs'), Object.fromEntries(capturingFunctions.map((name) => [name, reloaded[name]])));
 }
 
 export function installFiles(): void {
-  for (const owner of [binding('fs'), binding('fs_dir')]) {
-    const names = Object.keys(owner).filter((name) => typeof owner[name] === 'function');
-    replace(owner, Object.fromEntries(names.map((name) => [name, replacementOf(name)])));
-  }
+  replace(binding('fs'), {
+    ...bindingFunctionsOf(byPath),
+    ...bindingFunctionsOf(byDescriptor, withValidDescriptor),
+    ...poolJobClasses,
+    FileHandle,
+  });
+  replace(binding('fs_dir'), bindingFunctionsOf({ opendir, opendirSync: opendir }));
   // Some parts of Node read files in C++, without these bindings.
   installNativeReaders();
-  rebindPoolJobClasses();
+  reloadCapturingFunctions();
   installDiskCompletions();
   installWatchers();
   installWorkingDirectory();

@@ -2,7 +2,7 @@
  * Node reads, writes and copies whole files in a single job of the thread pool. This file replaces the job classes
  * of the native `fs` binding.
  */
-import { internal, type NodeInternal, replace } from '../system.ts';
+import type { NodeInternal } from '../system.ts';
 import { copyDirectory } from './copies.ts';
 import { bytesOf } from './formats.ts';
 import { readFile, writeFile } from './transfers.ts';
@@ -27,14 +27,3 @@ export const poolJobClasses = {
   WriteFileJob: jobClass('writeFile', (path, flags, mode, data) => writeFile(path, bytesOf(data), flags, mode)),
   CpDirJob: jobClass('cp', copyDirectory),
 };
-
-/**
- * `node:fs` keeps references to the native `ReadFileJob` and `WriteFileJob`. Patching their `run` is not enough,
- * because it cannot read the arguments of the native constructor. So this loads `node:fs` again, with the replaced
- * classes, and takes `readFile` and `writeFile` from that copy. Call this after the binding is replaced.
- */
-export function rebindPoolJobClasses(): void {
-  const { BuiltinModule } = internal('internal/bootstrap/realm');
-  const { readFile, writeFile } = new BuiltinModule('fs').compileForInternalLoader();
-  replace(internal('fs'), { readFile, writeFile });
-}

@@ -1,13 +1,18 @@
 /** The parts of Node that read files in C++ without the `fs` binding, and would otherwise reach the real disk. */
-import { beforeBuiltinLoads, binding, internal, type NodeInternal, replace } from '../system.ts';
+import { beforeBuiltinLoads, binding, internal, type NodeInternal, replace, whenLoaded } from '../system.ts';
 import { read } from './descriptors.ts';
 import type { FileHandle } from './file-handle.ts';
 import { offsetOf } from './formats.ts';
-import { runInPool } from './work.ts';
+import { statusOf } from './paths.ts';
+import { readFile } from './transfers.ts';
+import { type FsPath, orThrow, runInPool, runNow } from './work.ts';
 
-/** The real function reads the file only when the blob is used. */
-async function openAsBlob(path: string, options?: { readonly type?: string }): Promise<Blob> {
-  return new Blob([await internal('fs').promises.readFile(path)], options);
+/** For `openAsBlob` and `openAsBlobSync`. The real function reads the file only when the blob is used. */
+function createBlobFromFilePath(path: FsPath, { type }: { readonly type: string }): Blob {
+  orThrow(statusOf(path, true), 'stat', path);
+  const { Blob, createBlob, kHandle } = internal('internal/blob');
+  const contents = new Blob([runNow(readFile(path, 0))]);
+  return createBlob(contents[kHandle], contents.size, type);
 }
 
 function loadEnvFile(path = '.env'): void {
@@ -51,7 +56,7 @@ class StreamPipe {
 }
 
 export function installNativeReaders(): void {
-  replace(internal('fs'), { openAsBlob });
+  whenLoaded('internal/blob', (blobs) => replace(blobs, { createBlobFromFilePath }));
   replace(process, { loadEnvFile });
   beforeBuiltinLoads('internal/http2/core', () => replace(binding('stream_pipe'), { StreamPipe }));
 }

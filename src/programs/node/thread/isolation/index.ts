@@ -23,6 +23,7 @@ export function installIsolation(): void {
   installAddons();
   installStacks();
   isolateGlobals(globalThis);
+  replace(binding('config'), { getDefaultLocale: () => 'en-US' });
   replace(primordials, {
     MathRandom: Math.random,
     WeakRef,

@@ -1,5 +1,6 @@
 /** Fixed resource statistics: idle CPUs, constant memory, and no observable garbage collection. */
 import {
+  beforeBindingUse,
   beforeBuiltinLoads,
   binding,
   type NodeInternal,
@@ -9,7 +10,6 @@ import {
   whenLoaded,
 } from '../system.ts';
 import { monotonicUs, startUs } from '../time.ts';
-import { warnOnUse } from './warnings.ts';
 
 const megabyte = 2 ** 20;
 const totalBytes = 8_192 * megabyte;
@@ -31,18 +31,19 @@ export function installResources(): void {
   clearNewBuffers();
   beforeBuiltinLoads('v8', replaceHeapStatistics);
   whenLoaded('internal/process/report', ({ report }) => replaceReport(report));
+  hideNativeEntries();
+  // The machine has no certificates of its own.
+  beforeBindingUse('crypto', () => {
+    replace(binding('crypto'), { getSystemCACertificates: () => [], getExtraCACertificates: () => [] });
+  });
+}
+
+/** C++ measures the performance entries `gc` and `http2` with the real clock, so it must not learn of an observer. */
+function hideNativeEntries(): void {
   const performance = binding('performance');
-  const { createELDHistogram } = performance;
   replace(performance, {
     updateGarbageCollectionTracking: ignore,
-    createELDHistogram: (...args: unknown[]) => Object.assign(createELDHistogram(...args), { start: ignore }),
-  });
-  whenLoaded('internal/histogram', ({ RecordableHistogram }) => {
-    warnOnUse(
-      RecordableHistogram.prototype,
-      ['recordDelta'],
-      'calls histogram.recordDelta, which reads the real clock',
-    );
+    observerCounts: new Uint32Array(performance.observerCounts.length),
   });
 }
 
