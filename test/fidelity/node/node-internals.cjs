@@ -21,9 +21,9 @@ function inventory() {
   const functions = {};
   for (const name of new Set(allSources.match(/(?<=internalBinding\(')\w+/g))) {
     try {
-      functions[name] = ownFunctionsOf(internalBinding(name)).map(([name, { value, writable, configurable }]) => ({
+      functions[name] = ownFunctionsOf(internalBinding(name)).map(([name, { value, writable }]) => ({
         name,
-        isReplaceable: writable || configurable,
+        isReplaceable: writable,
         methods: ownFunctionsOf(value.prototype ?? {}).map(([method]) => method),
       }));
     } catch {

@@ -71,22 +71,26 @@ function refuseCalls(owner: NodeInternal, moduleName: string, names: readonly st
   }
 }
 
+/** How `process.moduleLoadList` marks a binding. */
+const bindingPrefix = 'Internal Binding ';
 const restrictedBindings = new WeakSet<object>();
 
 /** Changes the binding itself, so that the refusals also reach the modules that Node has loaded at its start. */
 function restrictBinding(name: string, exports: object): void {
   if (restrictedBindings.has(exports)) return;
   restrictedBindings.add(exports);
-  const refused = unlistedFunctionsOf(exports, words(allowedBindingFunctions[name] ?? ''));
-  refuseCalls(exports, name === 'worker' ? 'worker_threads' : name, refused);
+  const moduleName = name === 'worker' ? 'worker_threads' : name;
+  for (const call of unlistedFunctionsOf(exports, words(allowedBindingFunctions[name] ?? ''))) {
+    // Each process does this for some 200 functions. An assignment is faster than `replace`, and never throws.
+    Reflect.set(exports, call, refusing(Reflect.get(exports, call), moduleName, call));
+  }
 }
 
 /** Call this before anything hooks the loading of a module, or replaces a function of a binding. */
 export function restrictBindings(): void {
   restrictEachBinding(restrictBinding);
   for (const entry of Reflect.get(process, 'moduleLoadList') as readonly string[]) {
-    const [, name] = entry.split('Internal Binding ');
-    if (name !== undefined) binding(name);
+    if (entry.startsWith(bindingPrefix)) binding(entry.slice(bindingPrefix.length));
   }
   const { compileForInternalLoader } = BuiltinModule.prototype;
   BuiltinModule.prototype.compileForInternalLoader = function load(this: NodeInternal) {
