@@ -257,9 +257,12 @@ export function joinShortened(words: readonly string[]): string {
   return words.length <= 40 ? words.join(', ') : `${words.slice(0, 40).join(', ')} and ${words.length - 40} more`;
 }
 
+/** Editors report only the first alternative that fails, and they show its `errorMessage`. */
 function unitJson(kind: QuantityKind, range: boolean): JsonSchema {
   const one = `\\d+(\\.\\d+)?(${[...kind.units.keys()].join('|')})`;
-  return { anyOf: [{ const: 0 }, { type: 'string', pattern: range ? `^${one}(\\.\\.${one})?$` : `^${one}$` }] };
+  const pattern = range ? `^${one}(\\.\\.${one})?$` : `^${one}$`;
+  const errorMessage = `Expected ${kind.noun}${range ? ', or a range MIN..MAX' : ''}; ${kind.examples}.`;
+  return { anyOf: [{ type: 'string', pattern, errorMessage }, { const: 0 }] };
 }
 
 /** Maps each verb (the key that names an entry's action, such as `crash`) to the schema of the entire entry. */

@@ -16,6 +16,7 @@ export interface JsonSchema {
   readonly minimum?: number;
   readonly maximum?: number;
   readonly description?: string;
+  readonly errorMessage?: string;
   readonly default?: unknown;
 }
 
@@ -38,6 +39,7 @@ export const understood: readonly string[] = [
   'maximum',
   'description',
   'default',
+  'errorMessage',
   'title',
   '$schema',
 ];

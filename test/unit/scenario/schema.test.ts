@@ -44,6 +44,13 @@ describe('the JSON Schema of scenarios', () => {
     expect([...words].filter((word) => !understood.includes(word))).toEqual([]);
   });
 
+  it('gives editors the form of a quantity, in the first alternative, because they report only that one', () => {
+    const quantities = within(schema).filter(({ anyOf }) => anyOf?.some((each) => each.const === 0));
+    const messages = new Set(quantities.map(({ anyOf }) => anyOf?.[0]?.errorMessage));
+    expect(messages).not.toContain(undefined);
+    expect([...messages]).toContainEqual(expect.stringMatching(/a duration.*1\.5s/));
+  });
+
   it('describes every key', () => {
     const silent = within(schema).flatMap((part) =>
       Object.entries(part.properties ?? {}).flatMap(([key, value]) => (value.description === undefined ? [key] : [])),
