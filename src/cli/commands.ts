@@ -160,7 +160,7 @@ export async function runCommandLine(words: readonly string[], terminal: Termina
       terminal.log(errorOutput.trimEnd());
       return ExitCode.usage;
     }
-    const problem = commanderError(error, errorOutput);
+    const problem = commanderError(error, errorOutput, program);
     const meant = error.code === 'commander.unknownCommand' ? nearestCommand(program.args) : undefined;
     return reportUsageErrors([meant ? { ...problem, remedy: `did you mean ${meant}?` } : problem], isJson, terminal);
   }

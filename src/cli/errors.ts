@@ -1,4 +1,4 @@
-import type { CommanderError } from 'commander';
+import type { Command, CommanderError } from 'commander';
 import { FileError } from '../base/files/file-error.ts';
 import { ExitCode } from '../judge/exit-codes.ts';
 import type { ErrorJson, ReportJson } from '../report/index.ts';
@@ -32,13 +32,20 @@ export function pickOne<Word extends string>(option: string, word: string, known
 }
 
 /** Converts an error of commander to the format of our own errors. */
-export function commanderError(error: CommanderError, errorOutput: string): ScenarioError {
-  if (error.code === 'commander.help')
-    return usageError('tutti', 'the command is missing', 'tutti --help lists all commands');
+export function commanderError(error: CommanderError, errorOutput: string, program: Command): ScenarioError {
+  const help = helpHintOf(program);
+  if (error.code === 'commander.help') return usageError('tutti', 'the command is missing', help);
   const [first = error.message, ...rest] = errorOutput.trim().split('\n');
   const advice = rest.join(' ').replace(/^\(D(.*)\)$/, 'd$1');
   const description = first.replace(/^error: /, '').replaceAll("'", '"');
-  return usageError('tutti', description, advice === '' ? 'tutti --help lists all commands and options' : advice);
+  return usageError('tutti', description, advice === '' ? help : advice);
+}
+
+/** Points to the help of the innermost command that the parser has reached. */
+function helpHintOf(command: Command): string {
+  const inner = command.commands.find((each) => each.name() === command.args[0]);
+  if (inner !== undefined) return `${command.name()} ${helpHintOf(inner)}`;
+  return `${command.name()} --help lists its ${command.commands.length > 0 ? 'commands' : 'arguments and options'}`;
 }
 
 export async function reportUsageErrors(
