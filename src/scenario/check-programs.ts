@@ -5,13 +5,14 @@
 
 import { errorAt, type ScenarioError } from './errors.ts';
 import { wordOf } from './faults/print.ts';
-import { targetsOf } from './rule-targets.ts';
+import { targetsOf, triggerEventsOf } from './rule-targets.ts';
 import { fileSchema } from './schema.ts';
 import { type Path, readSource, SourceDocument } from './source.ts';
 import type { Source } from './stated.ts';
 import type { ProgramPlan, Target, UncheckedScenario } from './types.ts';
 import { joinShortened } from './values/fields.ts';
 import { restrictedKeys } from './values/system-kind.ts';
+import type { EventPattern } from './values/targets.ts';
 import type { Issue } from './values/units.ts';
 import { didYouMean, nearest } from './values/wording.ts';
 
@@ -66,6 +67,10 @@ export function checkPrograms(
     for (const [target, keyPath] of rule === undefined ? [] : targetsOf(rule)) {
       const problem = targetProblem(target, programs);
       if (problem !== undefined) addError(['faults', index, ...keyPath], problem, targetRemedy(programs));
+    }
+    for (const [event, keyPath] of rule === undefined ? [] : triggerEventsOf(rule)) {
+      const issue = packetIssue(event, programs);
+      if (issue !== undefined) addError(['faults', index, ...keyPath, event.kind], issue.problem, issue.remedy);
     }
     const issue = rule?.verb === 'upgrade' ? upgradeIssue(rule.target, programs) : undefined;
     if (issue !== undefined) addError(['faults', index, 'upgrade'], issue.problem, issue.remedy);
@@ -137,6 +142,24 @@ function dependencyPath(from: string, to: string, programs: Programs, seen: Set<
     if (chain !== undefined) return [from, ...chain];
   }
   return undefined;
+}
+
+const packetKinds = ['data', 'syn', 'syn-ack', 'ack', 'probe', 'fin', 'rst', 'udp', 'port-unreachable'] as const;
+
+export type ProgramPacketKind = (typeof packetKinds)[number];
+
+/** `sent` and `received` take a kind of packet, while the disk events, such as `wrote`, take a program. */
+function packetIssue(event: EventPattern, programs: Programs): Issue | undefined {
+  if (!('packet' in event) || packetKinds.some((kind) => kind === event.packet)) return undefined;
+  const { kind, packet } = event;
+  if (validTargetWords(programs).includes(packet) || programs.some((program) => hasNode(program, packet))) {
+    const remedy = `write { ${kind}: data, ${kind === 'sent' ? 'from' : 'to'}: ${packet} }`;
+    return { problem: `\`${kind}\` takes a kind of packet, but "${packet}" names a program`, remedy };
+  }
+  return {
+    problem: `programs have no packet "${packet}"${didYouMean(packet, packetKinds)}`,
+    remedy: `their packets are ${joinShortened(packetKinds)}`,
+  };
 }
 
 function upgradeIssue(target: Target, programs: Programs): Issue | undefined {

@@ -4,6 +4,7 @@
  */
 import { format } from '../../../contract/bytes/index.ts';
 import type { Codec } from '../../../contract/index.ts';
+import type { ProgramPacketKind } from '../../../scenario/check-programs.ts';
 
 const { byteString, framed, text, u32, u53, variants } = format;
 
@@ -32,7 +33,7 @@ const packetFormat = variants({
   udp: { ...udpHeader, bytes: byteString },
   /** ICMP's answer to a datagram that no socket takes. Its ports are those that a reply would have. */
   'port-unreachable': udpHeader,
-});
+} satisfies Record<ProgramPacketKind, unknown>);
 export type MachinePacket = format.ValueOf<typeof packetFormat>;
 
 export type TcpSegment = Extract<MachinePacket, { readonly connection: string }>;
