@@ -57,14 +57,16 @@ export class ProgramStarts implements StartDiagnosis {
     return client && describeLogin(client);
   }
 
-  hintsFor(node: NodeId): readonly string[] {
+  hintsFor(node: NodeId, isAwaited: boolean): readonly string[] {
     const missed = this.#programs.filter(isMissed).flatMap(({ name, status }) => {
       if (status.hasSucceeded) return `${name} is needed, but has ended with exit code 0`;
       return status.isRunning ? `${name} is needed, but ${describeClosedPort()}` : [];
     });
     const mayBeEarly = this.#programs.some(({ id, status }) => id === node && status.mayAwaitOthers);
     const order = 'if a server was still starting, give it a `ready` check, and name it in `after`';
-    return mayBeEarly ? [...missed, order] : missed;
+    const worker = this.#programs.find((each) => each.id === node && isAwaited && mayBeWorker(each))?.status.name;
+    const started = `if ${worker} is not meant to open a port, write \`after: { ${worker}: started }\``;
+    return [...missed, ...(worker === undefined ? [] : [started]), ...(mayBeEarly ? [order] : [])];
   }
 
   /**
@@ -83,6 +85,12 @@ export class ProgramStarts implements StartDiagnosis {
 /** Whether others need this server, and it has never opened a port. */
 function isMissed({ isClient, status }: Program): boolean {
   return !isClient && status.isSought && !status.hasListened;
+}
+
+/** Whether this server runs without a failure, and nothing suggests that it should have a port. */
+function mayBeWorker({ isClient, status }: Program): boolean {
+  const needsPort = status.readyCheck !== undefined || status.isSought || status.hasListened;
+  return !isClient && !needsPort && status.isRunning && status.crashes.length === 0;
 }
 
 /** A server that ends with exit code 0 is a finished job. */

@@ -40,7 +40,7 @@ export {
 } from './parse.ts';
 export { targetsOf, triggerEventsOf } from './rule-targets.ts';
 export { describeKeys, type KeyDescription, scenarioKeys, scenarioSchema, seedError } from './schema.ts';
-export { formatDate, startDateHint } from './start-date.ts';
+export { formatDate, startDateHints } from './start-date.ts';
 export type * from './types.ts';
 export { isRepeated, originOf } from './values/timing.ts';
 export { formatDuration } from './values/units.ts';

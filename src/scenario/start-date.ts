@@ -28,10 +28,17 @@ export function formatDate(us: number): string {
   return new Date(us / 1_000).toISOString().replace(/T.*/, '');
 }
 
-/**
- * Returns a hint to show when a program fails to start. The simulated date may be the cause, which the program's own
- * error often does not reveal.
- */
-export function startDateHint(startDateUs: number): string {
-  return `the simulated date is ${formatDate(startDateUs)}; if a certificate or a program needs another date, set \`start-date\``;
+/** How OpenSSL, Node, Go, Java and rustls reject the dates of a certificate, and how programs reject the clock. */
+const dateErrors = [
+  /not.?yet.?valid|not.?valid.?(yet|before|until)/i,
+  /(cert|licen[cs]e).{0,60}expired|expired.{0,20}(cert|licen[cs]e)/i,
+  /\b(date|time|timestamp)\b.{0,60}in the future|clock skew|system (clock|date|time) is/i,
+];
+
+/** The hint for a failed start, if one of its `errors` is about a date. Such an error rarely states the current date. */
+export function startDateHints(startDateUs: number, errors: readonly string[]): readonly string[] {
+  if (!errors.some((error) => dateErrors.some((pattern) => pattern.test(error)))) return [];
+  return [
+    `the simulated date is ${formatDate(startDateUs)}; if a certificate or a program needs another date, set \`start-date\``,
+  ];
 }

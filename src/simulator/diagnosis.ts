@@ -54,8 +54,8 @@ export interface StartDiagnosis {
   findFailedLogin(nowUs: number): FailedProgram | undefined;
   /** At the end of the run. */
   findNeverStarted(firstFaultEvent: number): FailedProgram | undefined;
-  /** Observations and remedies for the failure of this node. */
-  hintsFor(node: NodeId): readonly string[];
+  /** Observations and remedies for the failure of this node. `isAwaited`: another node waits until it is ready. */
+  hintsFor(node: NodeId, isAwaited: boolean): readonly string[];
 }
 
 export interface Diagnosis {

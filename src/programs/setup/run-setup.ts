@@ -5,7 +5,7 @@
 
 import { defined } from '../../base/assert.ts';
 import type { ContractViolation, NodeId } from '../../contract/index.ts';
-import { startDateHint } from '../../scenario/start-date.ts';
+import { startDateHints } from '../../scenario/start-date.ts';
 import type { ReadyCheck } from '../../scenario/types.ts';
 import { blockBytes } from '../../simulator/disk/blocks.ts';
 import { latencyDistribution, type ProgramNodeSpec, type RunObserver, Simulator } from '../../simulator/index.ts';
@@ -68,7 +68,8 @@ function runCommand(setup: MachineSetup): SavedNode {
   const machine = loneMachine(setup);
   const failure = runToExit(machine);
   if (failure === undefined) return machine.save();
-  const remedy = `the command runs alone on its machine, and must end with exit code 0; ${startDateHint(setup.startDateUs)}`;
+  const rule = 'the command runs alone on its machine, and must end with exit code 0';
+  const remedy = [rule, ...startDateHints(setup.startDateUs, [failure])].join('; ');
   throw new ProgramError(program, 'setup', `the setup of ${program} ${failure}`, remedy);
 }
 

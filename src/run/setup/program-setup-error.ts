@@ -4,7 +4,7 @@ import { defined } from '../../base/assert.ts';
 import { printable } from '../../base/escape.ts';
 import { masked, type Secrets } from '../../base/secrets.ts';
 import type { NodeId } from '../../contract/index.ts';
-import { type Scenario, startDateHint } from '../../scenario/index.ts';
+import { type Scenario, startDateHints } from '../../scenario/index.ts';
 import type { FailedProgram } from '../../simulator/diagnosis.ts';
 import type { Diagnosis, Simulator } from '../../simulator/index.ts';
 import type { Trace } from '../trace.ts';
@@ -36,10 +36,13 @@ export class ProgramSetupError extends SetupError {
     this.output = new Map(
       [...simulator.participants, failed].map(({ id, spec }) => [id, spec.program?.output.map(shown) ?? []]),
     );
+    const isAwaited = simulator.participants
+      .flatMap(({ id }) => simulator.nodeControl.unmetDependenciesOf(id))
+      .some((unmet) => unmet.node.id === failed.id && unmet.condition === 'ready');
     const hints = [
       ...diagnosis.remarks().warnings,
-      ...(diagnosis.starts?.hintsFor(failed.id) ?? []),
-      startDateHint(scenario.startDateUs),
+      ...(diagnosis.starts?.hintsFor(failed.id, isAwaited) ?? []),
+      ...startDateHints(scenario.startDateUs, [message, ...this.output.values()].flat()),
     ];
     this.hints = hasRemedy ? [] : hints.map(shown);
   }

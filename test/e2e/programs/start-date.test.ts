@@ -3,6 +3,7 @@ import { join } from 'node:path';
 import { expect, it } from 'vitest';
 import { describeLinux } from '../../fidelity/linux/compare.ts';
 import { tutti } from '../../support/command.ts';
+import { tuttiIn } from '../../support/scenario-folder.ts';
 import { runAlone } from '../../support/single-program.ts';
 import { temporaryFolder } from '../../support/temporary-folder.ts';
 
@@ -18,14 +19,16 @@ it('sets the clock and the times of new files', () => {
 });
 
 it.each([
-  ['process.exit(1)', {}],
-  ['process.exit(1)', { restart: '1s', ready: 80 }],
-  ['setInterval(() => {}, 1e6)', { ready: 80 }],
-])('is named if the start fails: %s with %j', async (source, program) => {
+  [true, 'throw new Error("certificate is not yet valid")', {}],
+  [true, 'console.error("CERT_HAS_EXPIRED"); setInterval(() => {}, 1e6)', { ready: 80 }],
+  [false, 'throw new Error("cannot update: the session has expired")', { restart: '1s', ready: 80 }],
+  [false, 'setInterval(() => {}, 1e6)', { ready: 80 }],
+])('whether a failed start names it is %s for %s with %j', async (isNamed, source, program) => {
   const programs = { main: { run: './main.cjs', ...program } };
   const text = JSON.stringify({ ...scenario, programs, workload: { broadcasts: 0 } });
-  const { err } = await tutti(temporaryFolder({ 'main.cjs': source, 'tutti.yaml': text }), ['run']);
-  expect(err).toMatch(/2040-02-29.*`start-date`/);
+  const { code, err } = await tuttiIn(temporaryFolder({ 'main.cjs': source, 'tutti.yaml': text }), ['run']);
+  expect(code).toBe(2);
+  expect(/2040-02-29.*`start-date`/s.test(err)).toBe(isNamed);
 });
 
 it.each([[[]], [['--program']], [['--app', 'main.cjs']]])('is tomorrow after init %j', async (options) => {
