@@ -252,8 +252,9 @@ function readError(thrown: unknown): ThrownError {
 
 /** Advice that shows the `exec:` line for running this program as a Linux process. */
 export function execAdvice(): string {
-  const command = `node ${/\.[cm]?tsx?$/.test(processSpec.file) ? '--import tsx ' : ''}${processSpec.fileForErrorHint}`;
-  return `on Linux, \`exec: ${command}\` in place of \`run\` allows it`;
+  const needsTsx = /\.[cm]?tsx?$/.test(processSpec.file);
+  const command = `node ${needsTsx ? '--import tsx ' : ''}${processSpec.fileForErrorHint}`;
+  return `on Linux, \`exec: ${command}\` in place of \`run\` allows it${needsTsx ? ', if the package tsx is installed' : ''}`;
 }
 
 /** Reports a call that cannot be simulated (the violation `banned`), and throws an error in the program. */
