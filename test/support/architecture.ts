@@ -115,6 +115,7 @@ const packages: ReadonlyMap<string, readonly string[]> = new Map([
       'search/load',
       'base/files/manifest.ts',
       'cli/init/entry.ts',
+      'cli/init/package-manager.ts',
       'cli/init/dependencies.ts',
       'cli/init/node-version.ts',
       'cli/init/python.ts',

@@ -9,13 +9,14 @@ import { InputError } from '../../scenario/errors.ts';
 import { readSource, SourceDocument } from '../../scenario/source.ts';
 import { pickOne, usageError } from '../errors.ts';
 import { servers, skeletons } from '../init/clients.ts';
-import { composeFilesFor, usesCompose } from '../init/compose-files.ts';
+import { usesCompose } from '../init/compose-files.ts';
 import { languageIn } from '../init/dependencies.ts';
 import { olderNodeIn } from '../init/node-version.ts';
+import { foldersUpToRepository } from '../init/package-manager.ts';
 import { projectStart } from '../init/project-start.ts';
 import { manualPage, type Start, shippedText, startDateLine, type Template } from '../init/template.ts';
 import { githubWorkflow, workflowPath } from '../init/workflow.ts';
-import { foldersUpToRepository, needsOf } from '../init/workflow-needs.ts';
+import { needsOf } from '../init/workflow-needs.ts';
 import { findScenarioFiles, scenarioIn } from '../inputs.ts';
 import { conflictError, defineCommand, type OptionValues } from '../options.ts';
 import type { Terminal } from '../terminal.ts';
@@ -215,7 +216,7 @@ function isProjectIn(folder: string, options: InitOptions): boolean {
 }
 
 async function startIn(folder: string, isProject: boolean, options: InitOptions, terminal: Terminal): Promise<Start> {
-  if (isProject) return projectStart(folder, composeFilesFor(folder, options.file), options, terminal);
+  if (isProject) return projectStart(folder, options.file, options, terminal);
   return options.program ? programStart(folder) : protocolStart(folder);
 }
 

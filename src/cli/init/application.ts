@@ -30,7 +30,7 @@ export async function applicationIn(
   wishes: Wishes,
   { ask, log }: Pick<Terminal, 'ask' | 'log'>,
 ): Promise<Application> {
-  const found = wishes.app === undefined ? evidentApplication(folder, all, wishes) : named(wishes.app, all);
+  const found = findApplication(folder, all, wishes);
   if (found !== undefined) return found;
   const services = all.filter((service) => !isDatabase(service)).map(({ service }) => service);
   const choices = `its entry file in JavaScript, TypeScript, Python or Go${services.length > 0 ? `, or its service: ${services.join(', ')}` : ''}`;
@@ -50,6 +50,11 @@ export async function applicationIn(
   const elsewhere = wishes.ci === undefined ? '' : '. If you have a scenario already, run init in its folder';
   const remedy = `add --app with ${choices}${alone}${elsewhere}`;
   throw InputError.of('tutti init', 'cannot tell which application to test', remedy);
+}
+
+/** Asks no question. */
+export function findApplication(folder: string, all: Services, wishes: Wishes): Application | undefined {
+  return wishes.app === undefined ? evidentApplication(folder, all, wishes) : named(wishes.app, all);
 }
 
 function evidentApplication(folder: string, all: Services, { client }: Wishes): Application | undefined {

@@ -1,6 +1,7 @@
 /**
  * Finds the entry file of a Node application in its `package.json`. It follows a script that starts one file with Node
- * or with a well-known wrapper. For any other script it finds nothing, and `init` asks.
+ * or with a well-known wrapper. If the `start` script is of another kind, `main` counts only if a script starts that file.
+ * Otherwise it finds nothing, and `init` asks.
  */
 import { basename, join, relative } from 'node:path';
 import { getTsconfig } from 'get-tsconfig';
@@ -36,10 +37,25 @@ const nestSettings = z.object({ sourceRoot: lenient(z.string()), entryFile: leni
 
 export function entryIn(folder: string): EntryPoint | undefined {
   const { main, scripts = {} } = manifestIn(folder) ?? {};
-  if (scripts.start !== undefined) return entryOfCommands(commandsOf('start', scripts), folder);
+  const mainFile = main ? sourceOf(main, folder) : undefined;
+  if (scripts.start !== undefined)
+    return entryOfScript('start', scripts, folder) ?? entryOfMain(mainFile, scripts, folder);
   // Without a script, `npm start` runs server.js.
-  const file = sourceOf('server.js', folder) ?? (main && sourceOf(main, folder));
-  return file ? plainEntry(file) : undefined;
+  const file = sourceOf('server.js', folder) ?? mainFile;
+  return file === undefined ? undefined : plainEntry(file);
+}
+
+/** `main` may be a library, so a script must start it too. With arguments, that script may do another task. */
+function entryOfMain(file: string | undefined, scripts: Scripts, folder: string): EntryPoint | undefined {
+  const [first, ...others] = Object.keys(scripts)
+    .map((name) => entryOfScript(name, scripts, folder))
+    .filter((entry) => entry?.file === file && entry?.args.length === 0);
+  if (first === undefined) return undefined;
+  const entry = others.length === 0 ? first : plainEntry(first.file);
+  return {
+    ...entry,
+    todos: [`check that ${file} is the application that \`${scripts.start}\` starts`, ...entry.todos],
+  };
 }
 
 export function plainEntry(file: string): EntryPoint {
@@ -51,12 +67,17 @@ export function isNodeFile(path: string): boolean {
 }
 
 type Words = readonly string[];
+type Scripts = Readonly<Record<string, string>>;
 
 const assignment = /^(\w+)=(.*)$/;
-const scriptCall = /^(?:npm|pnpm|yarn) (?:run )?(\S+)$/;
+
+/** The name of the script that this command of a package manager may run. */
+export function scriptCalledBy(words: Words): string | undefined {
+  return /^(?:npm|pnpm|yarn|bun) (?:run )?(\S+)$/.exec(words.join(' '))?.[1];
+}
 
 /** Returns the commands of a script, in order. A call of another script is replaced with that script's commands. */
-function commandsOf(name: string, scripts: Readonly<Record<string, string>>): readonly Words[] {
+export function commandsOf(name: string, scripts: Scripts): readonly Words[] {
   // Each script is followed once, because scripts may call each other in a circle.
   const { [name]: script = '', [`pre${name}`]: before = '', ...others } = scripts;
   return `${before};${script}`.split(/&&|;/).flatMap((command) => {
@@ -67,21 +88,24 @@ function commandsOf(name: string, scripts: Readonly<Record<string, string>>): re
     if (start < 0) return [];
     const own = words.slice(start);
     const variables = words.slice(0, start).filter((word) => assignment.test(word));
-    const called = scriptCall.exec(own.join(' '))?.[1];
+    const called = scriptCalledBy(own);
     const commands = called !== undefined && Object.hasOwn(others, called) ? commandsOf(called, others) : [own];
     return commands.map((each) => [...variables, ...each]);
   });
 }
 
-function entryOfCommands(commands: readonly Words[], folder: string): EntryPoint | undefined {
+function entryOfScript(name: string, scripts: Scripts, folder: string): EntryPoint | undefined {
+  const commands = commandsOf(name, scripts);
   const earlier = commands.slice(0, -1).map((words) => words.join(' '));
   const words = commands.at(-1) ?? [];
-  const changesFolder = earlier.some((command) => command.startsWith('cd '));
+  // Any other `cd` may belong to a called script, and then ends with that script.
+  const cwd = /^cd ([\w./-]+) *&&/.exec(scripts[name] ?? '')?.[1];
+  const changesFolder = earlier.filter((command) => command.startsWith('cd ')).length > (cwd === undefined ? 0 : 1);
   const startsSeveral = words.includes('&');
   if (changesFolder || startsSeveral) return undefined;
   const start = words.findIndex((word) => !assignment.test(word));
   const [runner = '', ...rest] = words.slice(start);
-  const entry = runner === 'nest' ? nestEntry(rest, folder) : nodeEntry(runner, rest, folder);
+  const entry = runner === 'nest' && cwd === undefined ? nestEntry(rest, folder) : nodeEntry(runner, rest, folder, cwd);
   if (entry === undefined) return undefined;
   const variables = words.slice(0, start).map((word) => word.split(/=(.*)/).slice(0, 2));
   // TypeScript runs without a build.
@@ -107,10 +131,10 @@ function nestEntry([action, ...options]: Words, folder: string): EntryPoint | un
 
 const runners = ['node', 'nodemon', 'tsx', 'ts-node', 'ts-node-esm', 'ts-node-dev', 'tsnd'];
 const preloadOption = /^(-r|--require|--import)$/;
-const optionWithValue = /^(-r|--require|--import|--loader|--env-file.*|--watch-path|--tsconfig|-P|--project)$/;
+export const optionWithValue = /^(-r|--require|--import|--loader|--env-file.*|--watch-path|--tsconfig|-P|--project)$/;
 const nodemonOptionWithValue = /^(-w|--watch|-e|--ext|-i|--ignore|-x|--exec|-d|--delay|--config)$/;
 
-function nodeEntry(runner: string, given: Words, folder: string): EntryPoint | undefined {
+function nodeEntry(runner: string, given: Words, folder: string, cwd = '.'): EntryPoint | undefined {
   if (!runners.includes(basename(runner))) return undefined;
   const words = runner === 'tsx' && given[0] === 'watch' ? given.slice(1) : [...given];
   const options: (readonly [name: string, value: string])[] = [];
@@ -121,7 +145,7 @@ function nodeEntry(runner: string, given: Words, folder: string): EntryPoint | u
   }
   const isBareNodemon = runner === 'nodemon' && options.length === 0;
   const [path = isBareNodemon ? '.' : undefined, ...args] = words;
-  const file = path && sourceOf(/^\.\/?$/.test(path) ? (manifestIn(folder)?.main ?? 'index.js') : path, folder);
+  const file = path && sourceOf(join(cwd, moduleOf(path, join(folder, cwd))), folder);
   if (!file) return undefined;
   const preloads = options.filter(([name]) => preloadOption.test(name)).flat();
   const envFiles = options.filter(([name]) => name.startsWith('--env-file'));
@@ -132,6 +156,11 @@ function nodeEntry(runner: string, given: Words, folder: string): EntryPoint | u
     env: preloads.length === 0 ? {} : { NODE_OPTIONS: preloads.join(' ') },
     todos: envFiles.map(([, path]) => `add the variables of ${path} to env, because run has no --env-file`),
   };
+}
+
+/** `node .` starts the `main` of the package. */
+export function moduleOf(path: string, cwd: string): string {
+  return /^\.\/?$/.test(path) ? (manifestIn(cwd)?.main ?? 'index.js') : path;
 }
 
 /**

@@ -9,12 +9,13 @@ import { findBinary, installationRemedy } from '../../programs/index.ts';
 import type { Translation } from '../../scenario/compose/translate.ts';
 import { formatError, InputError } from '../../scenario/errors.ts';
 import { faultClasses } from '../../scenario/index.ts';
-import { readCompose } from '../../search/load/compose.ts';
+import { readCompose, whyComposeIsUnavailable } from '../../search/load/compose.ts';
 import { type Terminal, version } from '../terminal.ts';
-import { type Application, applicationIn, type Wishes } from './application.ts';
+import { type Application, applicationIn, findApplication, type Wishes } from './application.ts';
 import { skeletons } from './clients.ts';
-import type { ComposeFiles } from './compose-files.ts';
+import { type ComposeFiles, composeFilesFor, usesCompose } from './compose-files.ts';
 import { languageIn } from './dependencies.ts';
+import { packageManagerIn } from './package-manager.ts';
 import { freeName, proposalFor, type ScenarioProposal } from './proposal.ts';
 import { isDatabase, serverOf } from './services.ts';
 import { inFolder, manualPage, type Start, shippedText, startDateLine } from './template.ts';
@@ -32,12 +33,15 @@ const clientNames: Readonly<Record<string, string>> = {
   go: 'Go, and polls over HTTP',
 };
 
+/** `files` are the values of `--file`. */
 export async function projectStart(
   folder: string,
-  compose: ComposeFiles | undefined,
+  files: readonly string[] | undefined,
   wishes: Wishes,
   terminal: Terminal,
 ): Promise<Start> {
+  const skipsCompose = files === undefined && mustSkipCompose(folder, wishes);
+  const compose = skipsCompose ? undefined : composeFilesFor(folder, files);
   const all = translated(compose, [])?.programs ?? [];
   const application = await applicationIn(folder, all, wishes, terminal);
   const kind = wishes.client ?? clientKindOf(application, folder);
@@ -63,6 +67,7 @@ export async function projectStart(
   ];
   const next = [
     proposal.summary,
+    ...(skipsCompose ? [skippedCompose] : []),
     ...[...proposal.leftOut].map(([name, reason]) => `The service ${name} is left out, because ${reason}.`),
     ...(proposal.isSkeleton && wishes.client === undefined ? otherClients : []),
     '',
@@ -72,6 +77,18 @@ export async function projectStart(
     ...(proposal.isSkeleton ? [`        ${manualPage(wishes.client === 'page' ? 'pages' : 'clients')}`] : []),
   ];
   return { templates, next: next.join('\n') };
+}
+
+const skippedCompose = `The compose file is skipped, because Docker Compose 2 is not installed. To use its services,
+install Compose, delete these files, and repeat init.`;
+
+/** An entry file runs without Compose. @throws InputError if Compose is missing, and the application needs it. */
+function mustSkipCompose(folder: string, wishes: Wishes): boolean {
+  const issue = usesCompose(folder) ? whyComposeIsUnavailable() : undefined;
+  if (issue === undefined) return false;
+  if (findApplication(folder, [], wishes) !== undefined) return true;
+  const remedy = `${issue.remedy}. To skip the compose file, name the application's entry file with --app`;
+  throw InputError.of('tutti init', issue.problem, remedy);
 }
 
 /** The client is in the language of the application. */
@@ -103,10 +120,13 @@ function stepsOf(
     .map((entry) => entry.join('@'));
   // Without an installation, `npx tutti` would download another package of that name.
   const isInstalled = nearestWith('node_modules/tutti', ancestorsOf(resolve(folder))) !== undefined;
-  const missing = isInstalled ? packages : [`./tutti-${version}.tgz`, ...packages];
+  const manager = packageManagerIn(folder);
+  // Yarn needs the name of the package in an archive.
+  const archive = `${manager.name === 'npm' ? '' : 'tutti@file:'}./tutti-${version}.tgz`;
+  const missing = isInstalled ? packages : [archive, ...packages];
   const commands = [
     ...(folder === '.' ? [] : [`cd ${shellQuoted(folder)}`]),
-    ...(missing.length > 0 ? [`npm install --save-dev ${missing.join(' ')}`] : []),
+    ...(missing.length > 0 ? [`${manager.add} ${missing.join(' ')}`] : []),
     ...(program?.linux?.prepare ?? []).map((command) =>
       inFolder(relative(folder, program?.linux?.root ?? '.'), command),
     ),

@@ -144,13 +144,13 @@ function withSkeleton(target: HttpTarget, all: Services, kind = 'sse'): Scenario
   const client = skeletons[kind];
   if (client === undefined)
     throw InputError.of('--client', `the ${kind} client talks to a service`, 'name a service with --app');
-  const address = `${target.names[0]}:${target.port}`;
+  const url = `${kind === 'websocket' ? 'ws' : 'http'}://${target.names[0]}:${target.port}`;
   const behind = all.flatMap((service) => servers[serverOf(service) ?? ''] ?? []);
   const adapt = `adapt tutti/${Object.keys(client.files)[0]} to your ${kind === 'page' ? 'page' : 'API'}`;
   return {
     ...target,
     client,
-    clientEnv: kind === 'page' ? browserEnv(target, all) : { SERVER: `http://${address}` },
+    clientEnv: kind === 'page' ? browserEnv(target, all) : { SERVER: url },
     isSkeleton: true,
     todos: [adapt, ...target.todos],
     // Few applications claim to survive these two fault classes, and their findings would hide all other findings.

@@ -1,11 +1,13 @@
 /**
  * Finds what a fresh Ubuntu needs to run the commands of some scenarios: system packages, and the commands that build a
- * checkout. It does not look into the project's own scripts, and names each command that it cannot provide.
+ * checkout. It follows the scripts of `package.json`, but no shell script, and names each command that it cannot provide.
  */
 import { realpathSync } from 'node:fs';
 import { basename, dirname, isAbsolute, join, relative, resolve } from 'node:path';
-import { ancestorsOf, contains, repositoryOf, withForwardSlashes } from '../../base/files/folders.ts';
-import { exists, readText } from '../../base/files/read.ts';
+import { unlessFileError } from '../../base/files/file-error.ts';
+import { contains, repositoryOf, withForwardSlashes } from '../../base/files/folders.ts';
+import { manifestIn } from '../../base/files/manifest.ts';
+import { exists, kindOfPath, readText } from '../../base/files/read.ts';
 import {
   basePythonOf,
   binariesOf,
@@ -17,7 +19,7 @@ import {
 } from '../../programs/index.ts';
 import { knownNamesOf } from '../../run/index.ts';
 import { hasPrograms } from '../../scenario/check-programs.ts';
-import { simpleCommandsOf } from '../../scenario/command.ts';
+import { type Command, simpleCommandsOf } from '../../scenario/command.ts';
 import { formatError } from '../../scenario/errors.ts';
 import { type ProgramPlan, parseScenario } from '../../scenario/index.ts';
 import { debianPackages } from '../../scenario/packages.ts';
@@ -25,9 +27,12 @@ import { versionsOf } from '../../scenario/programs.ts';
 import { readSource, SourceDocument } from '../../scenario/source.ts';
 import { isPageProgram } from '../../search/load/builds.ts';
 import { readCompose } from '../../search/load/compose.ts';
+import { isIgnored } from '../../search/load/git.ts';
 import { skeletons } from './clients.ts';
+import { commandsOf, moduleOf, optionWithValue, scriptCalledBy } from './entry.ts';
 import { goBuildOf } from './go.ts';
 import { type NodeVersion, nodeVersionIn, olderNodeRangeIn } from './node-version.ts';
+import { foldersUpToRepository, packageManagerIn } from './package-manager.ts';
 import { environmentCommands, pythonProjectAbove, pythonVersionFileOf } from './python.ts';
 import { inFolder } from './template.ts';
 
@@ -48,6 +53,11 @@ export interface WorkflowNeeds {
 /** Linux programs run in the namespaces that this package creates. Protocols and Node programs do not need it. */
 export const sandboxPackage = 'bubblewrap';
 
+interface Part extends Partial<WorkflowNeeds> {
+  /** A build whose output a program may load, although no command names that output. */
+  readonly possibleBuild?: string | undefined;
+}
+
 /** The real folders of a program. */
 interface Place {
   /** The jobs run here. */
@@ -58,40 +68,27 @@ interface Place {
 /** `folder` is the folder in which the jobs run. */
 export function needsOf(folder: string, scenarios: readonly string[]): WorkflowNeeds {
   const folders = foldersUpToRepository(resolve(folder));
-  const parts: readonly Partial<WorkflowNeeds>[] = [
-    { build: nodeInstallationIn(folders), doubts: doubtsOfNodeRangeIn(folders) },
+  const { setUp, install } = packageManagerIn(folder);
+  const parts: readonly Part[] = [
+    { build: [...setUp, install], doubts: doubtsOfNodeRangeIn(folders) },
     ...scenarios.flatMap((file) => needsOfScenario(file, resolve(folder))),
   ];
   const union = (key: Exclude<keyof WorkflowNeeds, 'node' | 'pythonFile' | 'usesGo'>) => [
     ...new Set(parts.flatMap((part) => part[key] ?? [])),
   ];
+  const build = union('build');
+  const unusedBuilds = [...new Set(parts.map((part) => part.possibleBuild))]
+    .filter((command) => command !== undefined && !build.includes(command))
+    .map((command) => `the workflow does not run \`${command}\`; add it if your programs load its output`);
   return {
     node: nodeVersionIn(folders),
     pythonFile: parts.find((part) => part.pythonFile)?.pythonFile,
     packages: union('packages'),
-    build: union('build'),
+    build,
     usesGo: parts.some((part) => part.usesGo),
     gaps: union('gaps'),
-    doubts: union('doubts'),
+    doubts: [...union('doubts'), ...unusedBuilds],
   };
-}
-
-export function foldersUpToRepository(folder: string): readonly string[] {
-  const repository = repositoryOf(folder) ?? folder;
-  return ancestorsOf(folder).filter((each) => contains(repository, each));
-}
-
-const corepack = ['npm install --global corepack', 'corepack enable'];
-
-const installations = new Map([
-  ['package-lock.json', ['npm ci']],
-  ['pnpm-lock.yaml', [...corepack, 'pnpm install']],
-  ['yarn.lock', [...corepack, 'yarn install']],
-]);
-
-function nodeInstallationIn(folders: readonly string[]): readonly string[] {
-  const lock = folders.flatMap((each) => [...installations.keys()].map((name) => join(each, name))).find(exists);
-  return installations.get(basename(lock ?? '')) ?? ['npm ci'];
 }
 
 /** npm enforces `devEngines`, and pnpm and Yarn 1 enforce `engines`. */
@@ -102,7 +99,7 @@ function doubtsOfNodeRangeIn(folders: readonly string[]): readonly string[] {
   return [`${problem}; if your package manager enforces that, also allow the workflow's Node`];
 }
 
-function needsOfScenario(file: string, folder: string): readonly Partial<WorkflowNeeds>[] {
+function needsOfScenario(file: string, folder: string): readonly Part[] {
   const text = readText(file);
   if (!hasPrograms({ file, text })) return [];
   const source = readSource(text, file);
@@ -121,22 +118,30 @@ function needsOfScenario(file: string, folder: string): readonly Partial<Workflo
   return programs.flatMap((program) => needsOfProgram(program, dirname(file), folder));
 }
 
-function needsOfProgram(
-  program: ProgramPlan,
-  scenarioFolder: string,
-  folder: string,
-): readonly Partial<WorkflowNeeds>[] {
+function needsOfProgram(program: ProgramPlan, scenarioFolder: string, folder: string): readonly Part[] {
   const place = { folder, cwd: cwdOnRealMachine(program, scenarioFolder) };
-  const stated = hostCommandsOf(program).flatMap(namesOf);
+  const commands = hostCommandsOf(program).flatMap(commandsIn);
+  const stated = commands.map(([name]) => name);
+  const expanded = commands.flatMap((command) => withCalledScript(command, place));
+  const modules = [
+    ...(program.run === undefined ? [] : [resolve(scenarioFolder, program.run)]),
+    ...expanded.flatMap((command) => modulesOf(command, place)),
+  ];
+  const otherFiles = expanded
+    .flatMap((command) => operandFilesOf(command, place))
+    .filter((file) => !modules.includes(file));
   // An installed tool brings its interpreter, but a script of the project does not.
   const hasScript = stated.some((name) => name.includes('/') && !isAbsolute(name) && !environmentOf(name, place));
   const interpreters = hasScript
-    ? [...binariesOf(program, scenarioFolder).keys()].flatMap((name) => namesOf([name]))
+    ? [...binariesOf(program, scenarioFolder).keys()].flatMap((name) => commandsIn([name]).flat())
     : [];
   const browser = isPageProgram(program, scenarioFolder) ? skeletons.page?.prepare : undefined;
   return [
     { packages: program.run === undefined || browser !== undefined ? [sandboxPackage] : [] },
     ...[...new Set([...stated, ...interpreters])].map((name) => needsOfCommand(name, place)),
+    ...modules.flatMap((file) => needsOfModule(file, place)),
+    ...otherFiles.filter((file) => isOutput(file, place)).map((file) => missingOutput(file, place)),
+    { possibleBuild: program.image === undefined && program.exec ? buildAbove(place.cwd, place) : undefined },
     { build: browser === undefined ? [] : [browser] },
   ];
 }
@@ -148,12 +153,63 @@ const shellWord =
   /^(fi|for|done|case|esac|\.|break|cd|continue|echo|eval|exit|export|kill|printf|read|set|shift|source|test|trap|ulimit|umask|unset|wait)$/;
 
 /** The commands that these words start, also through `env` or `sh -c`. */
-function namesOf(words: readonly string[]): readonly string[] {
+function commandsIn(words: readonly string[]): readonly Command[] {
   const start = words.findIndex((word) => !prefix.test(word));
-  const [name = '', option = '', script] = start < 0 ? [] : words.slice(start);
+  const [name = '', ...args] = start < 0 ? [] : words.slice(start);
   if (!/^[\w./$"][^<>]*$/.test(name) || shellWord.test(name)) return [];
+  const [option = '', script] = args;
   const hasScript = /^(ba)?sh$/.test(basename(name)) && /^-\w*c$/.test(option) && script !== undefined;
-  return [name, ...(hasScript ? simpleCommandsOf(['/bin/sh', '-c', script]).flatMap(namesOf) : [])];
+  return hasScript ? [[name], ...simpleCommandsOf(['/bin/sh', '-c', script]).flatMap(commandsIn)] : [[name, ...args]];
+}
+
+function withCalledScript(command: Command, { cwd }: Place): readonly Command[] {
+  const name = scriptCalledBy(command);
+  return name === undefined ? [command] : commandsOf(name, manifestIn(cwd)?.scripts ?? {}).flatMap(commandsIn);
+}
+
+/** The JavaScript and TypeScript files that a command names. They need not exist yet. */
+function modulesOf([name, ...args]: Command, { cwd }: Place): readonly string[] {
+  const isOperand = (word: string, index: number) =>
+    !word.startsWith('-') && !optionWithValue.test(args[index - 1] ?? '');
+  const main = basename(name) === 'node' ? args.find(isOperand) : undefined;
+  const paths = [name, ...args].filter((word) => word === main || /\.[cm]?[jt]sx?$/.test(word));
+  // `node -e` takes code, and a shell line may have variables.
+  return paths.filter((word) => /^[\w.][\w@./-]{0,254}$/.test(word)).map((path) => resolve(cwd, moduleOf(path, cwd)));
+}
+
+function operandFilesOf([, ...args]: Command, { cwd }: Place): readonly string[] {
+  return args
+    .map((word) => resolve(cwd, word.replace(/^-.*?=/, '')))
+    .filter((path) => unlessFileError(() => kindOfPath(path)) === 'file');
+}
+
+function needsOfModule(file: string, place: Place): readonly Part[] {
+  const [ownPath = file] = file.split(/[/\\]node_modules[/\\]/);
+  const installation = needsOfNodePackage(ownPath === file ? dirname(file) : ownPath, place);
+  if (ownPath !== file) return [installation];
+  const build = buildAbove(dirname(file), place);
+  if (!isOutput(file, place)) return [installation, { possibleBuild: build }];
+  if (build === undefined) return [installation, missingOutput(file, place)];
+  const doubt = `${relative(place.folder, file)}: git ignores this file; check that \`${build}\` writes it`;
+  return [installation, { build: [build], doubts: [doubt] }];
+}
+
+/** Whether a fresh checkout lacks this file, also after its packages are installed. */
+function isOutput(file: string, place: Place): boolean {
+  const isInstalled = /[/\\](node_modules|site-packages)[/\\]/.test(file) || environmentOf(file, place) !== undefined;
+  return !isInstalled && isIgnored(file, place.folder);
+}
+
+function missingOutput(file: string, { folder }: Place): Part {
+  return gap(relative(folder, file), 'git ignores this file, and the workflow does not build it');
+}
+
+/** The command for the nearest `build` script. A build may copy `package.json` into its output. */
+function buildAbove(start: string, place: Place): string | undefined {
+  const root = foldersUpToRepository(start).find(
+    (each) => manifestIn(each)?.scripts?.build !== undefined && !isOutput(join(each, 'package.json'), place),
+  );
+  return root && inFolder(relative(place.folder, root), `${packageManagerIn(root).name} run build`);
 }
 
 function gap(name: string, reason: string): Partial<WorkflowNeeds> {
@@ -182,9 +238,10 @@ function needsOfCommand(name: string, place: Place): Partial<WorkflowNeeds> {
 }
 
 /** The project's installation leaves out a package with its own lock file, such as one that holds an older Node. */
-function needsOfNodePackage(root: string, { folder }: Place): Partial<WorkflowNeeds> {
-  const isSeparate = !contains(root, folder) && exists(join(root, 'package-lock.json'));
-  return isSeparate ? { build: [inFolder(relative(folder, root), 'npm ci')] } : {};
+function needsOfNodePackage(start: string, place: Place): Partial<WorkflowNeeds> {
+  const { root, setUp, install } = packageManagerIn(start);
+  if (root === undefined || contains(root, place.folder) || isOutput(join(root, 'package.json'), place)) return {};
+  return { build: [...setUp, inFolder(relative(place.folder, root), install)] };
 }
 
 /** The virtual environment that has this command. A fresh clone lacks the folder, so its name counts too. */

@@ -116,5 +116,7 @@ function imageBuild(program: ProgramPlan, folder: string): Build | undefined {
 
 export function isPageProgram(program: ProgramPlan, folder: string): boolean {
   const mayBePage = program.role === 'client' && program.image === undefined;
-  return mayBePage && entryFilesOf(program, folder).some((file) => readFileSync(file).includes('tutti/browser'));
+  // `init` may ask before the project is built.
+  const isPage = (file: string) => existsSync(file) && readFileSync(file).includes('tutti/browser');
+  return mayBePage && entryFilesOf(program, folder).some(isPage);
 }

@@ -81,6 +81,10 @@ const notInstalled: Issue = {
   remedy: 'install it: https://docs.docker.com/compose/install/linux/. The Docker daemon need not run',
 };
 
+export function whyComposeIsUnavailable(): Issue | undefined {
+  return binaries.some(isSupported) ? undefined : notInstalled;
+}
+
 /**
  * Returns `COMPOSE_FILE` and `COMPOSE_PATH_SEPARATOR` as Compose sees them in `folder`, after it has read `.env`. An
  * unset variable is empty.

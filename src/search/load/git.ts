@@ -18,6 +18,11 @@ export function mayBeIgnored(file: string): boolean {
   return git(dirname(file), ['check-ignore', '--quiet', '--', `./${basename(file)}`]).status !== notIgnored;
 }
 
+/** False if git cannot tell. The path, which starts in `folder`, need not exist. */
+export function isIgnored(path: string, folder: string): boolean {
+  return git(folder, ['check-ignore', '--quiet', '--', path]).status === 0;
+}
+
 function git(cwd: string, words: readonly string[]) {
   return spawnSync('git', ['-c', 'core.fsmonitor=false', ...words], { cwd, encoding: 'utf8', maxBuffer: 1 << 30 });
 }

@@ -301,6 +301,65 @@ describe.skipIf(process.platform === 'win32')('the needs of a scenario', () => {
   });
 });
 
+describe('the installation', () => {
+  const corepack = ['npm install --global corepack', 'corepack enable'];
+  const stating = (packageManager: string) => ({ 'package.json': JSON.stringify({ packageManager }) });
+
+  it.each<[Record<string, string>, string[]]>([
+    [{ 'bun.lockb': '' }, ['npm install --global bun', 'bun install --frozen-lockfile']],
+    [{ ...stating('bun@1.3.0'), 'bun.lock': '' }, ['npm install --global bun@1.3.0', 'bun install --frozen-lockfile']],
+    [{ ...stating('pnpm@10.1.0+sha512.ab'), 'package-lock.json': '' }, [...corepack, 'pnpm install']],
+    [stating('yarn@4.9.0'), [...corepack, 'yarn install']],
+  ])('for %j is %j', (files, build) => expect(needsFor('node a.js', files).build).toEqual(build));
+});
+
+describe('a file that git ignores', () => {
+  const withBuild = JSON.stringify({ main: 'dist/a.js', scripts: { build: 'tsc', start: 'node dist/a.js' } });
+
+  function needsOfApp(app: object, files: Readonly<Record<string, string>> = {}) {
+    const folder = temporaryFolder({
+      '.gitignore': 'dist/\nnode_modules\n',
+      'package.json': withBuild,
+      'tutti.yaml': JSON.stringify({ programs: { app: { ...app, role: 'client' } } }),
+      ...files,
+    });
+    execFileSync('git', ['init', '--quiet'], { cwd: folder });
+    return needsOf(folder, [join(folder, 'tutti.yaml')]);
+  }
+
+  it.each([
+    { run: './dist/a.js' },
+    { exec: 'node dist/a.js' },
+    { exec: 'node -r dotenv/config dist/a' },
+    { exec: 'node .' },
+    { exec: 'npm start' },
+    { exec: "sh -c 'A=1 node dist/a.js'" },
+    { exec: 'node a.js', setup: 'node dist/migrate.js' },
+  ])('is built for %j', (app) => {
+    const doubts = [expect.stringMatching(/^dist.*npm run build/)];
+    expect(needsOfApp(app)).toMatchObject({ build: ['npm ci', 'npm run build'], gaps: [], doubts });
+  });
+
+  it('is built in its own package, with the manager of that package', () => {
+    const files = { 'api/package.json': withBuild, 'api/yarn.lock': '' };
+    expect(needsOfApp({ run: './api/dist/a.js' }, files).build.slice(-2)).toEqual([
+      '(cd api && yarn install)',
+      '(cd api && yarn run build)',
+    ]);
+  });
+
+  it('is named as missing, if no script can build it', () => {
+    const gaps = [expect.stringMatching(/^dist.a\.j.*git ignores/)];
+    expect(needsOfApp({ run: './dist/a.js' }, { 'package.json': '{}' })).toMatchObject({ build: ['npm ci'], gaps });
+    expect(needsOfApp({ exec: 'node a.js dist/a.jar' }, { 'dist/a.jar': '' })).toMatchObject({ gaps });
+  });
+
+  it.each([{ run: './a.ts' }, { exec: 'node node_modules/next/cli.js' }])('may be hidden behind %j', (app) => {
+    const doubts = [expect.stringContaining('does not run `npm run build`')];
+    expect(needsOfApp(app)).toMatchObject({ build: ['npm ci'], gaps: [], doubts });
+  });
+});
+
 describeLinux("dpkg's database", ['dpkg', 'redis-cli'], () => {
   it('gives the package of a command, unless every system has it', () => {
     expect(needsFor('sleep 1; redis-cli ping')).toMatchObject({ packages: ['bubblewrap', 'redis-tools'], gaps: [] });

@@ -2,7 +2,7 @@
 import { execFileSync } from 'node:child_process';
 import { existsSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { expect, it } from 'vitest';
+import { describe, expect, it } from 'vitest';
 import { parse } from 'yaml';
 import { readCompose } from '../../../src/search/load/compose.ts';
 import { describeLinux } from '../../fidelity/linux/compare.ts';
@@ -108,6 +108,36 @@ it.each([
   expect(JSON.stringify(jobs['pull-request'])).toContain(`tutti explore ${path} `);
   expect(readFileSync(join(folder, file), 'utf8')).toBe(scenario);
   expect(existsSync(join(folder, 'tutti/client.mjs'))).toBe(false);
+});
+
+describe('without Docker Compose', () => {
+  const init = (folder: string, ...options: string[]) => tuttiIn(folder, ['init', ...options], { PATH: folder });
+
+  it.each([[[]], [['--app', 'server.mjs']]])('init %j skips the compose file, and says so', async (options) => {
+    const folder = temporaryFolder(project);
+    expect(await init(folder, ...options)).toMatchObject({ code: 0, out: expect.stringContaining('file is skipped') });
+    expect(yamlIn(folder, 'tutti.yaml').programs.app.run).toBe('./server.mjs');
+    expect(yamlIn(folder, 'tutti.yaml')).not.toHaveProperty('compose');
+  });
+
+  it('a service is an error that names the way around it', async () => {
+    const { code, err } = await init(temporaryFolder(project), '--app', 'postgres');
+    expect({ code, err }).toEqual({ code: 2, err: expect.stringMatching(/Docker\s+Compose.*--app/s) });
+  });
+
+  it('a stated file is never skipped', async () => {
+    expect(await init(temporaryFolder(project), '--file', 'compose.yaml')).toMatchObject({ code: 2 });
+  });
+});
+
+it.each([
+  ['package-lock.json', 'npm install --save-dev ./tutti-'],
+  ['pnpm-lock.yaml', 'pnpm add --save-dev tutti@file:./tutti-'],
+  ['yarn.lock', 'yarn add --dev tutti@file:./tutti-'],
+  ['bun.lock', 'bun add --dev tutti@file:./tutti-'],
+])('beside %s, the next step is %s', async (lock, command) => {
+  const folder = temporaryFolder({ [lock]: '', 'package.json': '{}', 'server.js': '' });
+  expect((await tuttiIn(folder, ['init'])).out).toContain(command);
 });
 
 it('says where to run --ci if the scenario is in another folder', async () => {

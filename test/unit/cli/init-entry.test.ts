@@ -27,6 +27,7 @@ it.each<[string, string, Files?]>([
   ['nodemon --watch app.js -e js server.mjs --ignore test', 'server.mjs'],
   ['node --watch --max-old-space-size=512 "server.mjs" 2>&1 | pino-pretty', 'server.mjs'],
   ['npm run serve', 'server.mjs'],
+  ['bun run serve', 'server.mjs'],
   ['npx tsx watch src/main.ts', 'src/main.ts'],
   ['nest start --watch', 'src/main.ts'],
   ['nest start', 'api/boot.ts', { 'nest-cli.json': '{ "sourceRoot": "api", "entryFile": "boot" }', 'api/boot.ts': '' }],
@@ -57,6 +58,27 @@ it('takes server.js or main without a start script, if the file exists', () => {
   expect(entryOf({ main: 'dist/main.js' })?.file).toBe('src/main.ts');
   expect(entryOf({ main: 'index.js' })).toBeUndefined();
   expect(entryOf({}, { 'package.json': '{' })).toBeUndefined();
+});
+
+it('follows a script that begins with cd, and names that command', () => {
+  expect(started('cd dist && node src/main.js')).toMatchObject({
+    file: 'src/main.ts',
+    todos: [expect.stringContaining('cd dist')],
+  });
+  expect(started('cd api && node app.js', { 'api/app.js': '' })?.file).toBe('api/app.js');
+  expect(started('cd api && node .', { 'api/app.js': '' })).toBeUndefined();
+  expect(entryOf({ scripts: { prestart: 'cd api', start: 'node app.js' } }, { 'api/app.js': '' })).toBeUndefined();
+});
+
+it('takes main if the start script is unclear, but another script starts main', () => {
+  const others = { start: 'pm2 start', migrate: 'tsx src/main.ts migrate', local: 'PORT=81 tsx watch src/main.ts' };
+  expect(entryOf({ main: 'dist/main.js', scripts: others })).toEqual({
+    file: 'src/main.ts',
+    args: [],
+    env: { PORT: '81' },
+    todos: [expect.stringContaining('pm2 start')],
+  });
+  expect(entryOf({ main: 'app.js', scripts: others })).toBeUndefined();
 });
 
 it('keeps the variables, preloads and arguments of the script', () => {

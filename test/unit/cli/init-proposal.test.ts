@@ -55,6 +55,7 @@ const adminer = { ports: ['8080:8080'], needs: ['db'] };
 describe('the application', () => {
   it.each<[string, string, Services, Files?, Wishes?]>([
     ['the entry file', 'http://app:3000', { db, adminer }, node],
+    ['a WebSocket server', 'ws://app:3000', {}, node, { client: 'websocket' }],
     ['the only service that is built', 'http://chat:8000', { db, adminer, chat }, withoutEntry],
     ['the service of --app', 'http://adminer:8080', { db, adminer, chat }, node, { app: 'adminer' }],
     ['a server alone', 'redis://main:6379', { copy: { ...redis, command: ['--replicaof', 'main'] }, main: redis }],

@@ -1,0 +1,63 @@
+/** Finds the package manager of a Node project, from the field `packageManager` or else from its lock file. */
+import { join, resolve } from 'node:path';
+import { z } from 'zod';
+import { ancestorsOf, contains, repositoryOf } from '../../base/files/folders.ts';
+import { jsonIn } from '../../base/files/manifest.ts';
+import { exists } from '../../base/files/read.ts';
+
+interface PackageManager {
+  readonly name: string;
+  readonly locks: readonly string[];
+  /** The commands that install the manager itself, on a machine with only Node. */
+  readonly setUp: readonly string[];
+  readonly install: string;
+  /** Adds packages for development. */
+  readonly add: string;
+}
+
+const corepack = ['npm install --global corepack', 'corepack enable'];
+
+const npm: PackageManager = {
+  name: 'npm',
+  locks: ['package-lock.json', 'npm-shrinkwrap.json'],
+  setUp: [],
+  install: 'npm ci',
+  add: 'npm install --save-dev',
+};
+
+/** Corepack reads the version from `package.json` itself, but does not support Bun. */
+const managersFor = (bun: string): readonly PackageManager[] => [
+  npm,
+  { name: 'pnpm', locks: ['pnpm-lock.yaml'], setUp: corepack, install: 'pnpm install', add: 'pnpm add --save-dev' },
+  { name: 'yarn', locks: ['yarn.lock'], setUp: corepack, install: 'yarn install', add: 'yarn add --dev' },
+  {
+    name: 'bun',
+    locks: ['bun.lock', 'bun.lockb'],
+    setUp: [`npm install --global ${bun}`],
+    install: 'bun install --frozen-lockfile',
+    add: 'bun add --dev',
+  },
+];
+
+const manifest = z.object({ packageManager: z.string() });
+
+/** `root` is the nearest folder with a lock file. */
+export function packageManagerIn(folder: string): PackageManager & { readonly root: string | undefined } {
+  const folders = foldersUpToRepository(resolve(folder));
+  const hasLock = (each: string, { locks }: PackageManager) => locks.some((lock) => exists(join(each, lock)));
+  const root = folders.find((each) => managersFor('bun').some((manager) => hasLock(each, manager)));
+  const stated = folders
+    .filter((each) => root === undefined || contains(root, each))
+    .map((each) => jsonIn(join(each, 'package.json'), manifest)?.packageManager)
+    .find(Boolean);
+  const managers = managersFor(/^bun@[\w.-]+/.exec(stated ?? '')?.[0] ?? 'bun');
+  const manager =
+    managers.find(({ name }) => stated?.startsWith(`${name}@`)) ??
+    managers.find((each) => root !== undefined && hasLock(root, each));
+  return { ...(manager ?? npm), root };
+}
+
+export function foldersUpToRepository(folder: string): readonly string[] {
+  const repository = repositoryOf(folder) ?? folder;
+  return ancestorsOf(folder).filter((each) => contains(repository, each));
+}
