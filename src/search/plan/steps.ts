@@ -96,6 +96,16 @@ export function firstOfEachKind(steps: readonly Step[]): readonly Step[] {
   return groupBy(steps, ({ event }) => JSON.stringify(event)).map((own) => itemAt(own, 0));
 }
 
+/**
+ * Returns the first step of this type in the same handler. A signal follows the whole handler at either step. But in
+ * another run a later send may wait for a new connection, and a signal after that send would miss the first call.
+ */
+export function firstInHandler(step: Step, steps: readonly Step[]): Step {
+  const before = steps.slice(0, steps.indexOf(step));
+  const ofHandler = before.slice(before.findLastIndex(({ isInsideHandler }) => !isInsideHandler) + 1);
+  return ofHandler.find(({ event }) => JSON.stringify(event) === JSON.stringify(step.event)) ?? step;
+}
+
 /** Whether a packet carries application data. */
 export function hasPayload({ kind }: { readonly kind: string }, node: RunNode): boolean {
   return isPacketOfKind(node, 'withPayload', kind);

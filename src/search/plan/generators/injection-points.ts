@@ -9,7 +9,7 @@ import { cuts, targetOf } from '../../../scenario/values/targets.ts';
 import { timersForFaults } from '../parameters.ts';
 import type { Step } from '../profile.ts';
 import type { Sender, TimedFault } from '../script.ts';
-import { firstOfEachKind } from '../steps.ts';
+import { firstInHandler, firstOfEachKind } from '../steps.ts';
 import { inAColdStart } from './cold-start.ts';
 import { type Context, defineInjectionPoint, type Injection, once, onceIf } from './define.ts';
 import { failoversUs, forceFailovers, reconnects } from './events.ts';
@@ -114,7 +114,8 @@ function stepsOf(injection: Injection, steps: readonly Step[], system: ProfiledS
   // handler goes on to send or write more. A crash also uses the sends in the middle of a fan-out, so that only some
   // receivers get the message.
   const isDistinct = (step: Step) => !step.isInsideHandler || (step.isInFanOut && cutsFanOuts);
-  const candidates = peer === undefined ? steps.filter(isDistinct) : steps;
+  const distinct = peer === undefined ? steps.filter(isDistinct) : steps;
+  const candidates = injection.cause.isGraceful ? distinct.map((step) => firstInHandler(step, steps)) : distinct;
   // A crash damages what is half written. A graceful stop meets a handler that waits, so each kind of step is basic.
   const basic = injection.cause.isGraceful ? firstOfEachKind(candidates) : candidates.filter(({ isBasic }) => isBasic);
   return candidates.flatMap((step) => {

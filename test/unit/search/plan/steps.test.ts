@@ -1,7 +1,8 @@
 import { expect, it } from 'vitest';
 import { nodeTraits } from '../../../../src/programs/traits.ts';
 import type { RunNode } from '../../../../src/run/index.ts';
-import { messageStepsOf } from '../../../../src/search/plan/steps.ts';
+import type { Step } from '../../../../src/search/plan/profile.ts';
+import { firstInHandler, messageStepsOf } from '../../../../src/search/plan/steps.ts';
 import type { TraceEntry } from '../../../../src/simulator/index.ts';
 
 const { packetKinds } = nodeTraits;
@@ -37,4 +38,12 @@ it('a request of several writes also has a step after the last', () => {
 
 it('any send before the answer may carry an encrypted message', () => {
   expect(middleOf('xq', 'zk', 'wv')).toEqual(['xq', 'zk', 'wv', 'DONE']);
+});
+
+it('a handler with several calls to one program is stopped at its first', () => {
+  const calls = ['db', 'cache+', 'db+', 'db+', 'db'].map((call) => ({
+    event: { kind: 'sent', to: call.replace('+', '') },
+    isInsideHandler: call.endsWith('+'),
+  })) as unknown as Step[];
+  expect(calls.map((step) => calls.indexOf(firstInHandler(step, calls)))).toEqual([0, 1, 2, 2, 2]);
 });
