@@ -181,7 +181,7 @@ function outcomeOfKeep(judgement: Judgement, { answer, failure }: Replay, bounds
 }
 
 function boundsText({ variations, messages, factor, rung }: PassedBounds): string {
-  if (rung !== undefined) return `${pluralize(variations, 'variation')}, with up to ${describeRung(rung)}`;
+  if (rung !== undefined) return `${pluralize(variations, 'variation')}, with samples up to ${describeRung(rung)}`;
   const most = factor > 1 ? `${formatCount(factor)} times the messages` : pluralize(messages, 'message');
   return `${pluralize(variations, 'variation')}${messages > 0 ? `, with up to ${most}` : ''}`;
 }

@@ -79,7 +79,7 @@ const ladders: Readonly<Record<LargeSize, Ladder>> = {
   bytes: {
     first: 4_500,
     last: 4_500_000,
-    unit: 'byte(s) in a message',
+    unit: 'byte(s) after the id of a message',
     scale: 1_000,
     limitsOf: (input) => ifStated(input, ['workload.size', input.scenario.workload.sizeBytes.max]),
   },

@@ -53,7 +53,7 @@ it.skipIf(isWindows)('SIGINT within a call aborts its callers too, and later cal
 it('a timer that fires early ends only its own call', () => {
   const { post } = Session.prototype;
   const early = vi.spyOn(Session.prototype, 'post').mockImplementation(function (this: Session, method, values) {
-    Reflect.apply(post, this, [method, method === 'Runtime.evaluate' ? { ...values, timeout: 1 } : values]);
+    Reflect.apply(post, this, [method, String(method) === 'Runtime.evaluate' ? { ...values, timeout: 1 } : values]);
   });
   const hasFinished = runUntilSigint(() => runWithTimeout(spin, 60_000));
   early.mockRestore();
