@@ -17,8 +17,8 @@ export class JsonLimitError extends SyntaxError {
 type Reviver = (key: string, value: unknown, context: { readonly source?: string }) => unknown;
 
 /** `JSON.parse` for users' files. @throws SyntaxError or JsonLimitError */
-export function parseJson(text: string, reviver?: Reviver): unknown {
-  const { jsonDepth, jsonValues } = inputLimits;
+export function parseJson(text: string, reviver?: Reviver, jsonValues: number = inputLimits.jsonValues): unknown {
+  const { jsonDepth } = inputLimits;
   let values = 1;
   if (text.length > jsonDepth)
     walkBrackets(text, (depth, offset) => {

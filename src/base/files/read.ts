@@ -12,6 +12,7 @@ import {
   statSync,
 } from 'node:fs';
 import { StringDecoder } from 'node:string_decoder';
+import { getHeapStatistics } from 'node:v8';
 import { formatMegabytes, inputLimits } from '../limits.ts';
 import { FileError, withFileErrors } from './file-error.ts';
 
@@ -20,8 +21,11 @@ export interface SizeLimit {
   readonly remedy: string;
 }
 
+/** `inputLimits` fit a heap of 512 MB. A failure file that tutti has written may need more, and must still open. */
+export const hasLargeHeap: boolean = getHeapStatistics().heap_size_limit >= 2 ** 31;
+
 const anyFile: SizeLimit = {
-  maxBytes: inputLimits.fileBytes,
+  maxBytes: inputLimits.fileBytes * (hasLargeHeap ? 2 : 1),
   remedy: 'check that this is the right file; a log is read by `tutti check`',
 };
 

@@ -2,8 +2,9 @@
 
 import type { z } from 'zod';
 import { unlessFileError } from '../../base/files/file-error.ts';
-import { readText } from '../../base/files/read.ts';
+import { hasLargeHeap, readText } from '../../base/files/read.ts';
 import { JsonLimitError, parseJson, schemaOptionsFor } from '../../base/json-text.ts';
+import { inputLimits } from '../../base/limits.ts';
 import { errorAt } from '../../scenario/errors.ts';
 import type { ScenarioError } from '../../scenario/index.ts';
 import { didYouMean, quoteValue } from '../../scenario/values/wording.ts';
@@ -13,6 +14,8 @@ import { withStoredPaths, withUsablePaths } from './file-paths.ts';
 import { runFileSchema } from './file-schema.ts';
 import { locationAt, locationOfValue, syntaxErrorIn } from './json-position.ts';
 import { withCurrentFields, withCurrentNames } from './migration.ts';
+
+const maxValues = inputLimits.jsonValues * (hasLargeHeap ? 8 : 1);
 
 /** `file` is the path to which the text will be written, because the paths in the text are relative to it. */
 export function failureText(failure: Failure | SavedRun, file: string): string {
@@ -80,7 +83,7 @@ function jsonSyntaxError(error: SyntaxError, text: string, file: string): Scenar
 /** Undefined for JSON of another kind. Two keys are enough, so that a damaged or old failure file is not skipped. */
 function dataOf(text: string): { readonly format?: unknown } | SyntaxError | undefined {
   try {
-    const data = parseJson(text);
+    const data = parseJson(text, undefined, maxValues);
     if (typeof data !== 'object' || data === null) return undefined;
     return ['format', 'case', 'finding', 'scenario'].filter((key) => key in data).length >= 2 ? data : undefined;
   } catch (error) {

@@ -84,6 +84,14 @@ it.each([
   expect([code, err]).toEqual([2, expect.stringContaining(error)]);
 });
 
+it('with a large heap, replay reads a file as large as those of earlier releases', async () => {
+  const text = `{"format":12,"data":${listOf('1', inputLimits.jsonValues + 1)}${' '.repeat(inputLimits.fileBytes)}}`;
+  const { err } = await tutti(temporaryFolder({ 'big.json': text }), ['replay', 'big.json'], {
+    environment: { NODE_OPTIONS: '--max-old-space-size=2048' },
+  });
+  expect(err).toMatch(/big\.json:1:\d+: (toolVersion|unknown key)/);
+});
+
 it('check ends with an error before a log fills the heap', async () => {
   const body = 'x'.repeat(100_000);
   const lineOf = (_: unknown, message: number) => JSON.stringify({ event: 'broadcast', node: 'ann', message, body });
