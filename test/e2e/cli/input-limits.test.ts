@@ -85,7 +85,7 @@ it.each([
 });
 
 it('with a large heap, replay reads a file as large as those of earlier releases', async () => {
-  const text = `{"format":12,"data":${listOf('1', inputLimits.jsonValues + 1)}${' '.repeat(inputLimits.fileBytes)}}`;
+  const text = `{"format":12,"scenario":"a.yaml","data":${listOf('1', inputLimits.jsonValues + 1)}${' '.repeat(inputLimits.fileBytes)}}`;
   const { err } = await tutti(temporaryFolder({ 'big.json': text }), ['replay', 'big.json'], {
     environment: { NODE_OPTIONS: '--max-old-space-size=2048' },
   });
