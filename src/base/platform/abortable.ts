@@ -38,7 +38,8 @@ function openContext(): NonNullable<typeof context> {
 
 /** Node runs no script in a worker that is being ended. */
 const probe = new Script('true');
-let isInterruptible = false;
+/** Only the innermost call of `runUntilSigint` gets the signal, and a caller may catch its `Interrupted`. */
+let sigintScope: { hasSignal: boolean } | undefined;
 
 /** The inspector stops every abort at its own call, also one that must end the callers too. Those are passed on here. */
 export function runWithTimeout(callback: () => void, timeout: number | undefined): void {
@@ -58,7 +59,7 @@ export function runWithTimeout(callback: () => void, timeout: number | undefined
     session.post('Runtime.evaluate', { expression, contextId: id, timeout });
     globals.callback = undefined;
   };
-  if (!isInterruptible) evaluate();
+  if (sigintScope === undefined) evaluate();
   else if (!runUntilSigint(evaluate)) throw new Interrupted();
   if (!hasReturned && probe.runInThisContext() !== true) exit();
 }
@@ -66,19 +67,19 @@ export function runWithTimeout(callback: () => void, timeout: number | undefined
 const script = new Script(expression);
 
 export function runUntilSigint(callback: () => void): boolean {
+  const outer = sigintScope;
+  const scope = outer ?? { hasSignal: false };
+  sigintScope = scope;
   context ??= openContext();
-  const wasInterruptible = isInterruptible;
-  isInterruptible = true;
   globals.callback = callback;
   try {
     script.runInContext(globals, { displayErrors: false, breakOnSigint: true });
-    return true;
   } catch (error) {
-    const isSignal = (error as NodeJS.ErrnoException | undefined)?.code === 'ERR_SCRIPT_EXECUTION_INTERRUPTED';
-    if (!isSignal && !(error instanceof Interrupted)) throw error;
-    return false;
+    scope.hasSignal ||= (error as NodeJS.ErrnoException | undefined)?.code === 'ERR_SCRIPT_EXECUTION_INTERRUPTED';
+    if (!scope.hasSignal) throw error;
   } finally {
-    isInterruptible = wasInterruptible;
+    sigintScope = outer;
     globals.callback = undefined;
   }
+  return !scope.hasSignal;
 }
