@@ -41,8 +41,19 @@ let builtins: ReturnType<typeof readableOf> | undefined;
  * 4% of a short run for each snapshot.
  */
 function readableOf(list: readonly Builtin[]): { list: readonly Builtin[]; readAll(): readonly unknown[] } {
+  // The page of `play` may not evaluate text.
+  if (platform.process === undefined) return { list, readAll: () => readEach(list) };
   const reads = list.map((_, nth) => `list[${nth}].owner[list[${nth}].key]`);
   return { list, readAll: new Function('list', `return () => [${reads.join()}]`)(list) };
+}
+
+function readEach(list: readonly Builtin[]): readonly unknown[] {
+  const values: unknown[] = [];
+  for (let nth = 0; nth < list.length; nth++) {
+    const { owner, key } = defined(list[nth], 'the builtin');
+    values[nth] = get(owner, key);
+  }
+  return values;
 }
 
 function listBuiltins(): readonly Builtin[] {
