@@ -126,12 +126,17 @@ function seriesOf({ effect }: CrashPoint, node: string): string {
   return `${node} begins ${effect}`;
 }
 
+/** As a closure in `count`, it would be allocated at each crash point. */
+function newCounts(): number[] {
+  return [];
+}
+
 /** Gives crash points the same names as `EventNames` does, but builds a name only on request, which is far cheaper. */
 export class CrashPointNames {
   readonly #counts = new Map<CrashPoint['effect'], number[]>();
 
   count({ effect, node }: CrashPoint): void {
-    const byNode = this.#counts.getOrInsertComputed(effect, () => []);
+    const byNode = this.#counts.getOrInsertComputed(effect, newCounts);
     byNode[node] = (byNode[node] ?? 0) + 1;
   }
 

@@ -56,10 +56,14 @@ export function crashSoleHolders(attack: Attack, random: RandomStream): Tactic {
   return {
     onEvent(event, node) {
       if (event.what !== 'observe' || event.name !== 'delivered') return;
-      const nodes = holders.getOrInsertComputed(event.detail[2].id, () => []);
+      const nodes = holders.getOrInsertComputed(event.detail[2].id, noHolders);
       if (!nodes.includes(node)) nodes.push(node);
     },
   };
+}
+
+function noHolders(): FaultTarget[] {
+  return [];
 }
 
 /** If a whole group restarts, no node's memory hides what another has failed to store. */
