@@ -41,9 +41,12 @@ const probe = new Script('true');
 /** Only the innermost call of `runUntilSigint` gets the signal, and a caller may catch its `Interrupted`. */
 let sigintScope: { hasSignal: boolean } | undefined;
 
-/** The inspector stops every abort at its own call, also one that must end the callers too. Those are passed on here. */
-export function runWithTimeout(callback: () => void, timeout: number | undefined): void {
-  if (timeout === undefined) {
+/**
+ * SIGINT and the end of a worker must also abort the callers. The inspector catches those aborts like its own timeout,
+ * so this function passes them on.
+ */
+export function runWithTimeout(callback: () => void, timeoutMs: number | undefined): void {
+  if (timeoutMs === undefined) {
     callInBatch(callback);
     return;
   }
@@ -56,7 +59,7 @@ export function runWithTimeout(callback: () => void, timeout: number | undefined
   };
   const evaluate = () => {
     globals.callback = runBatch;
-    session.post('Runtime.evaluate', { expression, contextId: id, timeout });
+    session.post('Runtime.evaluate', { expression, contextId: id, timeout: timeoutMs });
     globals.callback = undefined;
   };
   if (sigintScope === undefined) evaluate();

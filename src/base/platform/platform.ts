@@ -24,7 +24,7 @@ export interface Platform {
     Pick<typeof minizlib, 'BrotliDecompress' | 'Gunzip' | 'Inflate' | 'InflateRaw'>;
 }
 
-/** SIGINT has aborted the callback of `runWithTimeout`. `runUntilSigint` catches this error. */
+/** SIGINT has aborted the callback of `runWithTimeout`. The enclosing `runUntilSigint` then returns false. */
 export class Interrupted extends Error {
   override readonly name = 'Interrupted';
 }

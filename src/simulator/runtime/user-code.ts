@@ -31,7 +31,7 @@ export function runUserCode<Value>(callback: () => Value, limitMs: number): User
 
 /**
  * Runs code of tutti that calls protocol code several times, with one watchdog for all those calls. Each watchdog takes
- * 3% of a short run.
+ * 50 µs, and a run with disk readers would need several.
  */
 export function underOneWatchdog<Value>(steps: (isOver: () => boolean) => Value, limitMs: number): Value {
   let value: Value | undefined;

@@ -34,27 +34,7 @@ const { defineProperty, deleteProperty, get, getOwnPropertyDescriptor, ownKeys }
 const { keys: enumerableKeys } = Object;
 const watchProcess = platform.process && processWatcherOf(platform.process);
 
-let builtins: ReturnType<typeof readableOf> | undefined;
-
-/**
- * The code is generated, so that V8 caches each property at a place of its own. A loop takes ten times as long, which is
- * 4% of a short run for each snapshot.
- */
-function readableOf(list: readonly Builtin[]): { list: readonly Builtin[]; readAll(): readonly unknown[] } {
-  // The page of `play` may not evaluate text.
-  if (platform.process === undefined) return { list, readAll: () => readEach(list) };
-  const reads = list.map((_, nth) => `list[${nth}].owner[list[${nth}].key]`);
-  return { list, readAll: new Function('list', `return () => [${reads.join()}]`)(list) };
-}
-
-function readEach(list: readonly Builtin[]): readonly unknown[] {
-  const values: unknown[] = [];
-  for (let nth = 0; nth < list.length; nth++) {
-    const { owner, key } = defined(list[nth], 'the builtin');
-    values[nth] = get(owner, key);
-  }
-  return values;
-}
+let builtins: readonly Builtin[] | undefined;
 
 function listBuiltins(): readonly Builtin[] {
   const found: Builtin[] = [];
@@ -95,9 +75,10 @@ export function revertUnfinishedWatch(): void {
 
 /** Takes a snapshot. Call the result after the code under test: it reverts all changes and returns their names. */
 export function watchBuiltins(): () => readonly string[] {
-  builtins ??= readableOf(listBuiltins());
-  const { list, readAll } = builtins;
-  const before = readAll();
+  builtins ??= listBuiltins();
+  const functions = builtins;
+  const before: unknown[] = [];
+  for (let nth = 0; nth < functions.length; nth++) before[nth] = read(defined(functions[nth], 'the builtin'));
   const restoreProcess = watchProcess?.();
   const enumerable = enumerableKeys(Object.prototype);
   revertLatest = () => {
@@ -105,10 +86,9 @@ export function watchBuiltins(): () => readonly string[] {
     const changed: string[] = [];
     let count = 0;
     // Only indices, because iterators and `push` may be among what has changed.
-    const after = readAll();
-    for (let nth = 0; nth < list.length; nth++) {
-      if (after[nth] === before[nth]) continue;
-      const builtin = defined(list[nth], 'the builtin');
+    for (let nth = 0; nth < functions.length; nth++) {
+      const builtin = defined(functions[nth], 'the builtin');
+      if (read(builtin) === before[nth]) continue;
       restore(builtin, before[nth]);
       changed[count++] = builtin.name;
     }
@@ -150,6 +130,10 @@ function processWatcherOf(process: NodeJS.Process): typeof watchBuiltins {
       return changed;
     };
   };
+}
+
+function read({ owner, key }: Builtin): unknown {
+  return (owner as Readonly<Record<PropertyKey, unknown>>)[key];
 }
 
 function restore({ owner, key, descriptor }: Builtin, value: unknown): void {
