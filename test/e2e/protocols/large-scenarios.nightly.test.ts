@@ -12,11 +12,15 @@ topology: { clients: 2, rooms: 1 }
 workload: { broadcasts: 4, every: 5ms }
 `;
 
-/** Tells on stderr what Node was started with, and is otherwise a protocol like any other. */
+/** A preload that prints the options of each process. A protocol cannot see them. */
 const telling = `
+import { isMainThread } from 'node:worker_threads';
+if (isMainThread) console.error('Node', process.execArgv.join(' '));
+`;
+
+const running = `
 import { relay } from '${resolve('test/support/fixtures/protocols/relay.ts')}';
-console.log('Node', process.execArgv.join(' '));
-export default relay('telling');
+export default relay('running', () => console.log('running'));
 `;
 
 /** Runs `large.yaml`. */
@@ -26,24 +30,21 @@ function run(folder: string, words: readonly string[], watching?: CommandOptions
 
 describe('a large scenario', () => {
   it('gets more heap, unless the user sets a limit', async () => {
-    const folder = temporaryFolder({ 'large.yaml': large, 'telling.ts': telling });
-    const protocol = ['--protocol', './telling.ts'];
-    // Planning loads the protocol, too.
-    const { code, out, err } = await run(folder, [...protocol, '--json', '--set', 'expect=stuck']);
-    expect(err).toMatch(/^Node \n(Node --max-old-space-size=\d+\b.*--max-semi-space-size.*\n)+$/);
+    const folder = temporaryFolder({ 'large.yaml': large, 'telling.mjs': telling });
+    const told = (options = '') => ({ environment: { NODE_OPTIONS: `--import ./telling.mjs ${options}` } });
+    const { code, out, err } = await run(folder, ['--json', '--set', 'expect=stuck'], told());
+    expect(err).toMatch(/^Node \nNode --max-old-space-size=\d+\b.*--max-semi-space-size.*\n$/);
     // It ends as any other whose expected finding is missing.
     expect([code, JSON.parse(out).exitCode]).toEqual([3, 3]);
-    const environment = { NODE_OPTIONS: '--max-old-space-size=1000' };
-    expect((await run(folder, protocol, { environment })).err).toMatch(/^(Node \n)+$/);
-    expect((await run(folder, [...protocol, '--set', 'large=false'])).err).toMatch(/^(Node \n)+$/);
+    expect((await run(folder, [], told('--max-old-space-size=1000'))).err).toBe('Node \n');
+    expect((await run(folder, ['--set', 'large=false'], told())).err).toBe('Node \n');
   });
 
   it('can be interrupted through its first process', async () => {
     const long = large.replace('broadcasts: 4', 'broadcasts: 100000');
-    const running = telling.replace("relay('telling')", "relay('telling', () => console.log('running'))");
-    const folder = temporaryFolder({ 'large.yaml': long, 'telling.ts': running });
+    const folder = temporaryFolder({ 'large.yaml': long, 'running.ts': running });
     const interruptAt = () => command.err().includes('running');
-    const command = startTutti(folder, ['run', 'large.yaml', '--protocol', './telling.ts'], { interruptAt });
+    const command = startTutti(folder, ['run', 'large.yaml', '--protocol', './running.ts'], { interruptAt });
     const { code, out } = await command.ended;
     expect(code).toBe(130);
     expect(out).toMatch(/^\? large is inconclusive: interrupted, .*\n$/);
