@@ -4,12 +4,12 @@ import { optionTexts } from '../base/option-texts.ts';
 import type { FaultClass } from '../scenario/index.ts';
 import { isCoverageGap, type Judgement, type OpenQuestion } from './verdict.ts';
 
-/** The reason for an inconclusive verdict if a run has timed out, or its worker has died. */
+/** The reason for an inconclusive verdict if a run has timed out, or lacked memory, or its worker has died. */
 export function noResult(reason: string): OpenQuestion {
   return {
     kind: 'no-result',
     reason,
-    remedy: `${optionTexts.moreTimeForWorkers.command}, or see where it hangs with \`tutti run --logs\``,
+    remedy: `${optionTexts.fewerWorkers.command}, or see what it does with \`tutti run --logs\``,
   };
 }
 

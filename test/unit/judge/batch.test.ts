@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { questionOfUnmet } from '../../../src/judge/expectations.ts';
-import { merge, questionsOfPlan, type UnmetExpectation } from '../../../src/judge/index.ts';
+import { merge, noResult, questionsOfPlan, type UnmetExpectation } from '../../../src/judge/index.ts';
 import { entriesOf } from '../../../src/report/entries.ts';
 import type { RunResult, SelfCheck } from '../../../src/run/index.ts';
 import { addCounters } from '../../../src/search/totals/counters.ts';
@@ -180,4 +180,8 @@ describe('a batch that expects findings', () => {
     const suite = suiteWith({ expect: prepared.scenario.expect });
     expect(reportOf([searchOf(runs, { suite })])).toMatchObject({ verdict: 'inconclusive', findings: [] });
   });
+});
+
+it('a run without a result is not told to take more time, because it may lack memory', () => {
+  expect(noResult('its heap is full').remedy).not.toMatch(/timeout|hangs/);
 });
