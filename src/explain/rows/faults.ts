@@ -96,6 +96,7 @@ export function nounOfFault(entry: TraceEntry): string | undefined {
   if (what === 'signal') return name;
   if (isUpgrade(entry)) return 'an upgrade';
   if (isLeave(entry)) return 'a reconnect';
+  if (entry.what === 'clog' && entry.detail.isPartition) return faultNouns.cut;
   const isEffect =
     (what === 'crash' && name !== undefined) || (what === 'lost' && name !== 'drop' && name !== 'tail-drop');
   return isEffect ? undefined : (faultNouns[`${what} ${name}`] ?? faultNouns[what]);

@@ -35,7 +35,7 @@ const linkStates = { cut: 'partitioned', clog: 'clogged', grey: 'slow' };
 
 /** The state into which a fault puts its links, such as `clogged`. */
 export function linkStateOf({ what, detail }: EntryOf<'cut' | 'clog' | 'grey'>): string {
-  return detail.isLossy ? 'slow and lossy' : linkStates[what];
+  return detail.isLossy ? 'slow and lossy' : linkStates[detail.isPartition ? 'cut' : what];
 }
 
 /** Describes one trace entry, without its time. */

@@ -87,7 +87,9 @@ export class LinkControl {
     const { from, to, packets }: AffectedTraffic = fault;
     const isLossy = fault.kind === 'grey' && fault.lossPpm > 0;
     const id = this.#ids.getOrInsertComputed(fault, () => ++this.#lastId);
-    return { id, from: [...from], to: [...to], ...(packets !== undefined && { packets }), ...(isLossy && { isLossy }) };
+    const isPartition = fault.kind === 'clog' && fault.isPartition;
+    const traits = { ...(isLossy && { isLossy }), ...(isPartition && { isPartition }) };
+    return { id, from: [...from], to: [...to], ...(packets !== undefined && { packets }), ...traits };
   }
 
   #endFault(fault: LinkFault): void {

@@ -218,6 +218,8 @@ export interface Links {
   readonly packets?: string;
   /** Set for a grey link that also loses packets. */
   readonly isLossy?: true;
+  /** Set for the clog that stands for a partition on reliable links. */
+  readonly isPartition?: true;
 }
 
 /** The `detail` of `rot` is the file. */

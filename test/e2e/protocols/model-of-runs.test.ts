@@ -53,6 +53,14 @@ describe('links', () => {
     expect(arrivals('fifo', [fault])).toEqual(sent);
   });
 
+  it('hold the packets of a partition, which a report still calls a partition', () => {
+    const set = ['faults=[{ at: 0s, partition: { isolate: c1 }, for: 5s }]', 'deadlines.delivery={ p99: 1s }'];
+    const topology = { clients: 3, rooms: 1 };
+    const { evidence } = simulate({ protocol: loggedBroadcast, model: { links: 'reliable' }, topology }, { set });
+    expect(evidence?.faults).toEqual(['a partition']);
+    expect(evidence?.steps.find(({ mark }) => mark === 'fault')?.text).toContain('partitioned');
+  });
+
   it('keep FIFO order when a packet arrives in the microsecond in which a pause ends', () => {
     const latency = 'network.latency={ min: 1ms, p50: 1ms, p90: 1ms, p99: 1ms, max: 1ms }';
     for (const seed of seeds)
