@@ -39,7 +39,9 @@ export function requestsOf(scope: Scope): readonly CandidateRows[] {
   });
   const ofMessages = linesAt(...[...changes, ...deliveries].map(({ index }) => index), ...outcomes);
   return [
-    ...candidates(RowTier.message, [...ofLists, ...ofMessages, ...operations('join', 'leave', 'kick')]),
+    // A state has no path, so its changes are all that leads to the finding.
+    ...candidates(finding.check === 'state-differs' ? RowTier.decisive : RowTier.message, ofLists),
+    ...candidates(RowTier.message, [...ofMessages, ...operations('join', 'leave', 'kick')]),
     ...candidates(RowTier.near, ofOthers),
   ];
 }

@@ -18,7 +18,7 @@ import { connectionNotesOf, endedConnectionsOf } from './ended-connections.ts';
 import { rareEventsOf, requestsOf, stateDropsIn, triggersOf } from './events.ts';
 import { clockStepRowsOf, faultNounsOf, faultRowsOf, holdsOf, withOtherFaults } from './faults.ts';
 import { recordedCauseOf } from './fix.ts';
-import { lastStepsOf, silenceOf } from './last-steps.ts';
+import { lastStepsOf, lastVersionOf, silenceOf } from './last-steps.ts';
 import { pathTableOf } from './path-table.ts';
 import { forkPaths, isAboutChange, type Paths, pathsOf, stepsIn } from './paths.ts';
 import { printedLinesOf } from './printed.ts';
@@ -148,7 +148,7 @@ function candidatesOf(scope: Scope, paths: Paths, hasStates: boolean): readonly 
   const traffic =
     hasStates || hasLateCopy
       ? []
-      : [triggersOf, stateDropsIn, rareEventsOf, connectionEventsOf, exchangesOf, lastStepsOf];
+      : [triggersOf, stateDropsIn, rareEventsOf, connectionEventsOf, exchangesOf, lastStepsOf, lastVersionOf];
   const candidates: CandidateRows[] = [
     { tier: RowTier.path, lines: always },
     { tier: hasStates ? RowTier.near : RowTier.decisive, lines: storage },

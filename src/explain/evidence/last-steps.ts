@@ -8,11 +8,12 @@ import { isRead, type ReadHop } from '../graph/hop-graph.ts';
 import { textCountIn } from '../graph/routes.ts';
 import { endIndexOfFault } from '../rows/faults.ts';
 import { type Line, linesAt } from '../rows/lines.ts';
+import { describeWrites } from '../rows/writes.ts';
 import { isStall } from '../subject.ts';
 import { formatTime } from '../trace/describe.ts';
 import { isHeartbeat } from '../trace/transfer-text.ts';
 import { pathFaultsOf } from './faults.ts';
-import { type CandidateRows, RowTier, type Scope } from './scope.ts';
+import { type CandidateRows, candidates, RowTier, type Scope } from './scope.ts';
 import { answerLines, pathAnswerLines } from './traffic.ts';
 
 export function lastStepsOf(scope: Scope): readonly CandidateRows[] {
@@ -23,6 +24,17 @@ export function lastStepsOf(scope: Scope): readonly CandidateRows[] {
   const nodes = new Set([hop?.to ?? [], graph.isFreshClient(target) ? [] : target].flat());
   const afterFault = faultIndex === undefined ? [] : [...nodes].map((node) => nextWriteOf(scope, node, faultIndex));
   return [hop ? answerOfHop(scope, hop) : [], ...afterFault].map((lines) => ({ tier: RowTier.decisive, lines }));
+}
+
+/** Of a message that has several versions: the last write that has told the target about it. */
+export function lastVersionOf({ graph, finding, target, endIndex }: Scope): readonly CandidateRows[] {
+  const message = graph.paths.get(finding.messageId ?? '');
+  if (message === undefined || message.changes.length === 0) return [];
+  const hop = message.hops.filter(isRead).findLast(({ to, readIndex }) => to === target && readIndex < endIndex);
+  return candidates(
+    RowTier.decisive,
+    hop ? [{ index: hop.index, text: describeWrites(graph, [hop], [message.id]) }] : [],
+  );
 }
 
 /** The last hop that has brought the message to a server. If others have it, only the servers of the paths count. */

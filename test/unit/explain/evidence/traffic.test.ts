@@ -91,6 +91,25 @@ describe('what else happened', () => {
     expectInOrder(facts, /^c2 shows \[the edit c1-edit-9/, /^✗ c2 shows \[the original of c1-1/);
   });
 
+  it('has the page in which a final read gets the old version of an edited message', () => {
+    const edit = { kind: 'edit', room: 'general', messageId: 'c1-1', request: 'c1-edit-1', text: 'c1-1 c1-edit-1' };
+    const history = socket(reader, server);
+    const page = (cursor: number, content: string) => [...history.asks(`page ${cursor}`), ...history.answers(content)];
+    const pages = [page(3, text('c1-4')), page(2, text('c1-3')), page(1, text('c1-2')), page(0, text('c1-1'))];
+    const sent = ['c1-1', 'c1-2', 'c1-3', 'c1-4'].map((id) => passed(id));
+    const steps = [...sent, operation(c1, edit), sender.asks(edit.text), history.connect, ...pages];
+    const facts = factsAfter(steps, { ...lost, kind: 'lost-update', messageId: 'c1-1', related: 'c1-edit-1' });
+    expect(facts).toMatch(/^server → reader c1-1$/m);
+  });
+
+  it('keeps the changes of a state that differs before the requests of its client', () => {
+    const has = (state: string) => report(c2, 'listed', 'general', { keptAbove: 0, keptBelow: 0, entries: [], state });
+    const steps = [has('1 unread'), first.asks('page'), first.answers('empty'), has('2 unread')];
+    const rows = evidenceOf(steps, { kind: 'diverged', check: 'state-differs', room: 'general', nodes: [c2] }).steps;
+    const rankOf = (words: string) => rows.find((row) => row.text.includes(words))!.rank;
+    expect(rankOf('1 unread')).toBeLessThan(rankOf('page'));
+  });
+
   it('has the causes of an event, if the finding has no message', () => {
     const vote: Entry = { what: 'receive', other: c1, detail: { kind: 'vote' } };
     const inOneEvent = [vote, report(server, 'becameLeader', 1, 2)].map((entry) => ({ ...entry, event: 100 }));
