@@ -9,7 +9,6 @@ export const optionTexts = {
   },
   moreTime: { command: 'raise --for', api: 'raise the timeout of the test' },
   moreTimeForRun: { command: 'allow more time with --timeout or --for', api: 'raise the timeout of the test' },
-  fewerWorkers: { command: 'lower --workers', api: 'lower `workers`' },
   moreTimeForBase: { command: 'raise --timeout, or fix', api: 'search again, or fix' },
   moreSeeds: { command: '--seeds or --for runs more', api: '`seeds` runs more' },
   searchAgain: { command: 'run the command again', api: 'search again' },

@@ -9,7 +9,7 @@ export function noResult(reason: string): OpenQuestion {
   return {
     kind: 'no-result',
     reason,
-    remedy: `${optionTexts.fewerWorkers.command}, or see what it does with \`tutti run --logs\``,
+    remedy: 'make the scenario smaller, or see what it does with `tutti run --logs`',
   };
 }
 

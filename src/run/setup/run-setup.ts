@@ -28,6 +28,7 @@ import {
   SetupError,
   withCapacities,
 } from './layout.ts';
+import { requireMemoryForSetup } from './setup-memory.ts';
 import { topologyOf } from './simulator-config.ts';
 import { checkUpgrades } from './versions.ts';
 
@@ -66,6 +67,7 @@ export function setUpRun(options: RunOptions, nowUs: () => number): RunSetup {
   const system = code.instantiate({ seed: given.seed, mutant, isolateProcesses, recordsSources });
   checkDrawnValues(given, system);
   checkClients(scenario);
+  requireMemoryForSetup(scenario);
   const topology = topologyOf(scenario, system);
   const ofSystem = buildNodeLayout(system, topology, scenario.limits.handlerMs, namedMachinesOf(scenario));
   const layout = withCapacities(ofSystem, scenario.topology.capacity);

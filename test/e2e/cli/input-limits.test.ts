@@ -84,6 +84,26 @@ it.each([
   expect([code, err]).toEqual([2, expect.stringContaining(error)]);
 });
 
+it.each([
+  'topology: { clients: 1000000, rooms: 1 }',
+  'topology: { clients: 10000, rooms: 1000 }',
+  'workload: { broadcasts: 10000000, every: 1ms }',
+])('run is inconclusive before %s fills a heap of 512 MB', async (size) => {
+  const { code, out, err } = await tutti(
+    temporaryFolder({ 'a.yaml': `protocol: newsfeed\n${size}` }),
+    ['run', 'a.yaml'],
+    {
+      environment: { NODE_OPTIONS: '--max-old-space-size=512' },
+    },
+  );
+  expect([code, out + err]).toEqual([3, expect.stringMatching(/too many for a\s+heap of 512 MB/)]);
+});
+
+it('Node does not abort if the repetition of a failing run has no room beside the first', async () => {
+  const folder = temporaryFolder({ 'a.yaml': 'protocol: newsfeed\nworkload: { broadcasts: 70000, every: 1ms }' });
+  expect((await tutti(folder, ['run', 'a.yaml'], { environment })).code).toBeOneOf([1, 3]);
+});
+
 it('with a large heap, replay reads a file as large as those of earlier releases', async () => {
   const text = `{"format":12,"scenario":"a.yaml","data":${listOf('1', inputLimits.jsonValues + 1)}${' '.repeat(inputLimits.fileBytes)}}`;
   const { err } = await tutti(temporaryFolder({ 'big.json': text }), ['replay', 'big.json'], {
