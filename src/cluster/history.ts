@@ -49,10 +49,10 @@ export class HistoryFile {
         if (event !== 'unknown') this.write({ event, message, reason });
       },
       // After a restart or a snapshot, a replica may resume at another position in the room. So the history records it
-      // as joining the room again.
+      // as leaving the room, and joining it again.
       restored: (room) => joinedRooms.delete(room),
       applied: (room, position, message) => {
-        if (!joinedRooms.has(room)) this.write({ event: 'joined', node, room });
+        if (!joinedRooms.has(room)) for (const event of ['left', 'joined']) this.write({ event, node, room });
         joinedRooms.add(room);
         delivered(room, position, message);
       },

@@ -190,7 +190,7 @@ class Soak {
     // Only the nodes without a `websocket` address for clients are replicas.
     for (const [node, { websocket }] of Object.entries(this.#config.nodes))
       for (const room of websocket ? [] : this.#config.topology.rooms)
-        yield `${JSON.stringify({ event: 'left', node, room })}\n`;
+        yield `${JSON.stringify({ event: 'left', node, room, time: new Date() })}\n`;
   }
 
   #write(line: string): void {
