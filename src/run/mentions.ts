@@ -14,6 +14,12 @@ import { maskedPayloads } from '../wire/websocket-frames.ts';
 const restOfId = String.raw`[\w~-]|\.\d`;
 
 /**
+ * Matches where an id would be the end of a word in a text, as `c1-1` is of `host dc1-1`. Elsewhere a letter before an
+ * id may be a binary length, or the end of another field, such as an MQTT topic.
+ */
+const insideWord = /(?<=(?:[ =]|:")[a-z]{1,20})/y;
+
+/**
  * Matches a character that is escaped for a URL or JSON, such as `%2D`, `\u002d` or `\/`. JSON within JSON has more
  * backslashes.
  */
@@ -103,10 +109,7 @@ function isSearchable({ length }: MessageId): boolean {
   return idLength.min <= length && length <= idLength.max;
 }
 
-/**
- * Searches for message ids. `c1-1` does not match within `c1-12` or `c1-1.2`. Any byte may precede an id, such as a
- * length prefix in a binary format.
- */
+/** Searches for message ids. `c1-1` does not match within `c1-12` or `c1-1.2`. */
 class IdSearch {
   readonly #anyId: RegExp;
   /** The characters that occur in the ids or in base64. Only these are unescaped, so that offsets rarely shift. */
@@ -134,7 +137,7 @@ class IdSearch {
   }
 
   inText(text: string): readonly MessageId[] {
-    return text.match(this.#anyId) ?? [];
+    return this.#inPlain(text).map(({ id }) => id);
   }
 
   inBytes(bytes: Uint8Array): readonly Occurrence[] {
@@ -150,8 +153,10 @@ class IdSearch {
   /** Uses `exec`, because `matchAll` copies the pattern on each call. For a run with 5,700 ids, that took 20 s. */
   #inPlain(text: string): readonly Occurrence[] {
     const found: Occurrence[] = [];
-    for (let match = this.#anyId.exec(text); match !== null; match = this.#anyId.exec(text))
-      found.push({ id: match[0], offset: match.index });
+    for (let match = this.#anyId.exec(text); match !== null; match = this.#anyId.exec(text)) {
+      insideWord.lastIndex = match.index;
+      if (!insideWord.test(text)) found.push({ id: match[0], offset: match.index });
+    }
     return found;
   }
 

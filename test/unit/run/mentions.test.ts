@@ -36,3 +36,8 @@ it.each(['base64', 'base64url'] as const)('finds ids in %s at each alignment, in
     expect(idsIn(`x${encoded}"`)).toEqual(['c1-12', 'c1-1']);
   }
 });
+
+it('does not take the end of a word for an id, but finds one after a binary length or a topic', () => {
+  expect(idsIn('on host dc1-1 svc=abc1-1 {"zone":"dc1-1"}')).toEqual([]);
+  expect(idsIn('\ndc1-1 hi "dc1-1 rooms/generalc1-1 say \\nc1-1')).toHaveLength(4);
+});
