@@ -1,6 +1,7 @@
 /**
  * Finds the credentials that their shape reveals: JWTs, private keys, and the tokens of well-known services. The
- * prefixes and lengths are those of gitleaks (github.com/gitleaks/gitleaks, `config/gitleaks.toml`, MIT license).
+ * prefixes and lengths are those of gitleaks (github.com/gitleaks/gitleaks, `config/gitleaks.toml`, MIT license), with
+ * some more of services that chats use.
  * Shapes without a clear prefix are left out, because ids and hashes have them too.
  *
  * Each pattern either fails within a bounded length, or consumes all that it has read. So a search takes linear time.
@@ -17,13 +18,14 @@ const hex = '[A-Fa-f\\d]';
 /** The prefix of a token, the characters after it, and their least number. */
 const shapes: readonly (readonly [prefix: string, character: string, minLength: number])[] = [
   ['AGE-SECRET-KEY-1', '[A-Z\\d]', 58], // age
-  ['sk-ant-(?:api|admin)\\d\\d-', base64Url, 80], // Anthropic
+  ['sk-ant-(?:api|admin|oat|ort)\\d\\d-', base64Url, 80], // Anthropic
   ['ATATT3', '[\\w=-]', 180], // Atlassian
   ['A[KS]IA', '[A-Z2-7]', 16], // AWS
   ['ABSK', base64, 109], // AWS Bedrock
   ['xkeysib-', base64Url, 81], // Brevo
   ['dapi', hex, 32], // Databricks
   ['do[opr]_v1_', hex, 64], // DigitalOcean
+  ['discord(?:app)?\\.com/api/webhooks/\\d{17,20}/', base64Url, 60], // Discord
   ['dp\\.pt\\.', alphanumeric, 43], // Doppler
   ['fo1_', base64Url, 43], // Fly.io
   ['fm(?:1[ar]|2)_', base64, 100], // Fly.io
@@ -31,6 +33,8 @@ const shapes: readonly (readonly [prefix: string, character: string, minLength: 
   ['github_pat_', '\\w', 82], // GitHub
   ['gl(?:agent|cbt|dt|ffct|ft|imt|oas|pat|ptt|rt|soat)-', base64Url, 20], // GitLab
   ['AIza', base64Url, 35], // Google
+  ['GOCSPX-', base64Url, 28], // Google
+  ['ya29\\.', base64Url, 50], // Google
   ['glc_', base64, 32], // Grafana
   ['glsa_', '\\w', 41], // Grafana
   ['HRKU-', base64Url, 60], // Heroku
@@ -56,6 +60,9 @@ const shapes: readonly (readonly [prefix: string, character: string, minLength: 
   ['hooks\\.slack\\.com/(?:services|workflows|triggers)/', base64, 43], // Slack
   ['sq0atp-', base64Url, 22], // Square
   ['[rs]k_(?:live|test|prod)_', alphanumeric, 20], // Stripe
+  ['whsec_', base64, 24], // Stripe, and Standard Webhooks
+  ['sb_secret_', base64Url, 22], // Supabase
+  ['\\d{5}:AA', base64Url, 33], // Telegram
   ['hv[bs]\\.', base64Url, 90], // Vault
 ];
 
@@ -73,10 +80,12 @@ const serviceToken = new RegExp(
 /** `task_test_…` is no key of Stripe. A single letter may be the end of `\n` or of a colour code, or a binary length. */
 const insideWord = /(?<=[a-z]{2})/iy;
 
-/** `eyJ` is `{"` in base64. */
-const jwtHeader = /eyJ[\w-]*/g;
+/** Some issuers pad the parts of a JWT. */
+const padding = '(?:=|%3D){0,2}';
+/** The base64 of `{` and a quote, a space or a line break. */
+const jwtHeader = new RegExp(`e(?:y[JA]|w[o0])${base64Url}*${padding}`, 'g');
 /** A signed token has two more parts. An encrypted one has four, and the first of them may be empty. */
-const jwtRest = new RegExp(String.raw`(?:\.\.?${base64Url}${restOf(base64Url)}){1,4}`, 'y');
+const jwtRest = new RegExp(String.raw`(?:\.\.?${base64Url}${restOf(base64Url)}${padding}){1,4}`, 'y');
 
 /** Its lines may be escaped, or printed as a sum of literals. */
 const privateKey = /PRIVATE KEY(?: BLOCK)?-----(?:\s|\\{1,4}[nr]|' \+|'){0,80}([a-z\d+/]{16}[a-z\d+/=\s\\']*)/dgi;

@@ -59,6 +59,10 @@ it.each([
   `resume with ${jwt}. /ws/${jwt}?a=b a%20${jwt} text\\n${jwt} x${jwt}`,
   `unsigned «${header}».«${claims}». cut «${header}».«eyJz»… encrypted «${header}»..«aXY».«dGV4dA».«dGFn»`,
   `${jwt}POST / HTTP/1.1\r\n\r\n${jwt}HTTP/1.1 200 ${jwt}C\0\0\0\r`,
+  ...['{"alg":"ES256"} ', '{ "alg": "ES256" }', '{\n  "alg": "ES256"\n}'].map(
+    (json) => `«${btoa(json)}».«${btoa('{ "a": 1 }')}».«c2lnbg==»`,
+  ),
+  `/bot1234567890:AA${random(33)}/send discord.com/api/webhooks/${'12'.repeat(9)}/${random(68)} whsec_${random(32)}`,
   `ghp_${random(36)} a\\nsk_live_${random(24)} \x1b[32mAIza${random(35)} AKIA«${'A2'.repeat(8)}»`,
   `xoxb-«1234567890-»${random(24)} https://hooks.slack.com/services/${random(44)} sk-proj-${random(156)}`,
   `${keyLine('BEGIN')}\n${random(64)}\n«ab==»\n${keyLine('END')} text`,
