@@ -131,7 +131,7 @@ function findDisguisedEvent(fields: LineFields): LoggedLine | undefined {
     if (holdsEvent(value, fields))
       return mistakeOf(
         `the event is inside the field ${quoteValue(key)}`,
-        `log its fields at the top of the object; ${ownLineRemedy}`,
+        `log its fields at the top of the object, or unwrap it with \`jq -rc .FIELD\`; ${ownLineRemedy}`,
       );
   }
   return undefined;

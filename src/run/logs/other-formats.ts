@@ -22,7 +22,11 @@ const fileFormats: readonly Format[] = [
   [/^\ufffd{2}(?:\0.|.\0)/s, 'the file is UTF-16 text', 'convert it, for example with `iconv -f UTF-16 -t UTF-8`'],
   [/\0/, 'the file is not UTF-8 text', 'pass a text file with one JSON object on each line'],
   [/^\[\s*(\{|$)/, 'the file is one JSON list', "write one object on each line, for example with jq -c '.[]'"],
-  [/^(?=[\w",@.-]+$)(?=.*,)(?:.*,)?"?event"?(?:,|$)/, 'the file is CSV', 'export one JSON object for each row'],
+  [
+    /^(?=[\w ",;\t@.-]+$)(?=.*[,;\t])(?:.*[,;\t])?"?event"?(?:[,;\t]|$)/,
+    'the file is CSV or TSV',
+    'export one JSON object for each row',
+  ],
 ];
 
 /** The first match counts. */
@@ -35,9 +39,18 @@ const lineFormats: readonly Format[] = [
     'the line has the prefix of `docker compose logs`',
     'pass --no-log-prefix to Compose',
   ],
-  [/^\d{4}-\S+ std(?:out|err) F /, 'the line has the CRI format of Kubernetes', "unwrap it with `cut -d' ' -f4-`"],
+  [
+    /^\d{4}-\S+ std(?:out|err) [FP] /,
+    'the line has the CRI format of Kubernetes',
+    "unwrap it with `perl -pe 's/^\\S+ \\S+ (?:F |P (.*)\\n)/$1/'`",
+  ],
   [/^\d{4}-\S+T\S+ \{"/, 'the line has a timestamp before its JSON', "remove it with `cut -d' ' -f2-`"],
-  [/^"event": "[\w-]+",?$/, 'the JSON object has several lines', 'write it on one line, for example with `jq -c .`'],
+  [
+    /^"event": "[\w-]+",?$/,
+    'the JSON object has several lines',
+    'write it on one line; if the file has only JSON, `jq -c .` does that',
+  ],
+  [/^"\w+": "\{\\"/, 'the event is a text inside a JSON document', "extract it with `jq -r '.. | strings'`"],
   [
     /^[\w@.-]+=|^[^{]* (?:node|message)=/,
     'the line has the format logfmt (key=value)',

@@ -22,31 +22,13 @@ import {
 } from './line.ts';
 import { looksLikeEpochSeconds, timeForms, timeOfLine } from './line-time.ts';
 import { readLine } from './logger-lines.ts';
+import { Names } from './names.ts';
 import { findFormatOfFile, findFormatOfLine } from './other-formats.ts';
 import { SkippedLines } from './skipped-lines.ts';
 import { TimeSurvey } from './time-survey.ts';
 
 /** Parsing stops after this many errors. */
 const maxErrors = 5;
-
-/** Interns strings: numbers them from 0. */
-class Names {
-  /** The strings, by number. */
-  readonly texts: string[] = [];
-  readonly #numbers = new Map<string, number>();
-
-  textOf(number: number): string {
-    return itemAt(this.texts, number);
-  }
-
-  numberOf(name: string | number): number {
-    const text = String(name);
-    const known = this.#numbers.get(text);
-    if (known !== undefined) return known;
-    this.#numbers.set(text, this.texts.length);
-    return this.texts.push(text) - 1;
-  }
-}
 
 /** Lines of these kinds are stored in full, because they have fields for which there is no column. */
 const detailedKinds = [

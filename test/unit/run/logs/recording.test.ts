@@ -39,7 +39,8 @@ describe('a log', () => {
     expect(errorsOf('\ufffd\ufffd{\0"\0', '\0')).toEqual(['chat.jsonl:1:1: the file is UTF-16 text']);
     expect(errorsOf('(\ufffd/\ufffd\0', 'x')).toEqual(['chat.jsonl:1:1: the file is compressed with zstd']);
     expect(errorsOf('\x7fELF\0', 'x')).toEqual(['chat.jsonl:1:1: the file is not UTF-8 text']);
-    expect(errorsOf('time,event,node', '1,joined,ann')).toEqual(['chat.jsonl:1:1: the file is CSV']);
+    for (const heading of ['time,event,node', 'Time Stamp;event;node', 'event\tnode'])
+      expect(errorsOf(heading, 'x')).toEqual(['chat.jsonl:1:1: the file is CSV or TSV']);
     expect(errorsOf('[', '{', '"event": "delivered"')).toEqual(['chat.jsonl:1:1: the file is one JSON list']);
   });
 
@@ -48,7 +49,8 @@ describe('a log', () => {
     [JSON.stringify({ MESSAGE: shown, __CURSOR: 's=1' }), 'journalctl', '-o cat'],
     [`[pod/client-1/app] ${shown}`, 'kubectl logs', '--prefix=false'],
     [`\x1b[36mapp-1  | \x1b[0m${shown}`, 'docker compose logs', '--no-log-prefix'],
-    [`2026-06-01T10:00:00.1Z stdout F ${shown}`, 'CRI', '-f4-'],
+    [`2026-06-01T10:00:00.1Z stdout F ${shown}`, 'CRI', 'perl -pe'],
+    [`  "message": ${JSON.stringify(shown)},`, 'inside a JSON document', 'strings'],
     [`2026-06-01T10:00:00.1Z ${shown}`, 'timestamp', '-f2-'],
     ['  "event": "delivered",', 'several lines', 'jq -c .'],
     ['time=2026-06-01T10:00:00Z level=INFO event=fault scope=crash', 'logfmt', 'slog.NewJSONHandler'],
@@ -164,4 +166,13 @@ it('refuses seconds since 1970 as times', () => {
   const recording = new Recording();
   recording.read('chat.jsonl', ['{"event":"joined","node":"a","time":1767261600.25}']);
   expect(recording.errors).toMatchObject([{ line: 1, message: expect.stringContaining('looks like seconds') }]);
+});
+
+it('keeps no token of a log, and still tells two tokens apart', () => {
+  const tokenOf = (user: string) => `${btoa('{"alg":"HS256"}')}.${btoa(`{"sub":"${user}"}`)}.signature-of-${user}`;
+  const lines = ['ann', 'bob', 'ann'].map((user) => shown.replace('ann', tokenOf(user)));
+  const { texts } = read(...lines).nodes;
+  expect(texts).toHaveLength(2);
+  expect(texts.join()).not.toMatch(/eyJ|signature/);
+  expect(errorsOf(`{"event":"delivered","node":["${tokenOf('ann')}"]}`).join()).not.toContain('eyJ');
 });
