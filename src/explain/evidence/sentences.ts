@@ -96,7 +96,7 @@ function describeStall(scope: Scope): readonly string[] {
     const earlier = workedCount === 2 ? 'one earlier message' : `${workedCount - 1} earlier messages`;
     const worked = workedCount === 1 ? `Only ${last.id} was delivered` : `${last.id} and ${earlier} were delivered`;
     const later = failed.length === 1 ? 'not the next one' : `none of the ${failed.length} later ones`;
-    return [`${worked}, but ${later}`];
+    return [`${worked}, but ${later} in time`];
   }
   const lastIndex = graph.isClient(target) ? reportsOf(target, 'delivered').at(-1) : undefined;
   if (lastIndex === undefined) return [];

@@ -44,18 +44,20 @@ export function mentionsOf(scope: Scope): readonly CandidateRows[] {
   const { graph, path, target, followed, shown, nodes, endIndex } = scope;
   const hops = [...new Set(followed.flatMap((id) => graph.paths.get(id)?.hops ?? []))];
   const answers = answersIn(scope, hops);
-  const others = hops.filter((hop) => hop.index < endIndex && !shown.has(hop.index) && !answers.has(hop));
+  const writes = hops.filter((hop) => hop.index < endIndex && !answers.has(hop));
   // The echo to the sender of a program is just one more write of the fan-out.
   const isBystander = (node: NodeId, { from, connection }: Transfer) =>
     !nodes.includes(node) || (node === path?.sender && node !== from && node !== target && connection !== undefined);
   const roleOf = (node: NodeId, hop: Transfer) => (isBystander(node, hop) ? graph.programOf(node) : node);
   const kindOf = (hop: Transfer) => `${roleOf(hop.from, hop)} ${roleOf(hop.to, hop)} ${shapeOfWrite(scope, hop)}`;
   const kinds = groupBy(
-    others.sort((one, other) => one.index - other.index),
+    writes.sort((one, other) => one.index - other.index),
     kindOf,
   );
-  const ofOthers = kinds.flatMap((same) => {
+  const ofOthers = kinds.flatMap((alike) => {
+    const same = alike.filter(({ index }) => !shown.has(index));
     const [first] = same;
+    if (first === undefined) return [];
     const isAside = isBystander(first.from, first) || isBystander(first.to, first);
     // The sentences say which clients have the message.
     const isFanOut = isAside && graph.isOnlyClient(first.to);
@@ -67,8 +69,8 @@ export function mentionsOf(scope: Scope): readonly CandidateRows[] {
     return chosen.map((hop, nth) => ({
       tier: isAside ? RowTier.far : RowTier.message,
       lines: exchangeOf(scope, hop, {
-        earlier: isFanOutOnLink ? undefined : chosen[nth - 1],
-        count: nth === 1 && same.length > 2 ? same.length : 1,
+        earlier: isFanOutOnLink || nth === 0 ? undefined : alike[alike.indexOf(hop) - 1],
+        count: nth === 1 && same.length > 2 ? alike.length : 1,
       }),
     }));
   });
@@ -172,7 +174,10 @@ export function exchangesOf(scope: Scope): readonly CandidateRows[] {
       scope,
       chosen.map(({ write }) => write).sort((one, other) => one.index - other.index),
     );
-    return chosen.map(({ write, isExtra, ...repeats }) => {
+    // A reader cannot see by which answers and times the writes were chosen.
+    const total = same.filter(({ index }) => index < scope.endIndex).length;
+    return chosen.map(({ write, isExtra, count = 1, isRepeat = false }) => {
+      const repeats = { count: isRepeat || count === 1 ? count : total, isRepeat };
       const hasMessage = carriesMessage(graph, write);
       const earlier = hasMessage ? undefined : earlierOfUser(graph, write, same);
       const isCurrent = write.index >= startIndex || inputs.size === 0 || inputs.has(write.connection);

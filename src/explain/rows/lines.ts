@@ -11,7 +11,7 @@ import type { HopGraph } from '../graph/hop-graph.ts';
 import { countBytes, describeEvent, describePacket, fileNameOf, lossPhrases } from '../trace/describe.ts';
 import { describeStateChanges, dropsItem, stateChanges } from '../trace/state-changes.ts';
 import { describeFault, isExit, isLeave, type Phrase, withoutActor } from './faults.ts';
-import { describeWrites, listIds, maxTextLength } from './writes.ts';
+import { describeWrites, listIds, maxListedIds, maxTextLength } from './writes.ts';
 
 /** A trace entry that has been selected for a row. */
 export interface Line {
@@ -144,9 +144,11 @@ function describeReport(
       return `delivers ${id}${isRepeat ? ' again' : ''}${position === 0 ? '' : `, at position ${position}`}`;
     }
     case 'listed': {
-      const ids = detail[1].entries.map(({ message }) => message.id);
+      const { entries, keptAbove, keptBelow } = detail[1];
+      const ids = entries.map(({ message }) => message.id);
+      const verb = ids.length > maxListedIds && keptAbove + keptBelow > 0 ? 'shows, among others,' : 'shows';
       const copyCountOf = (id: MessageId) => ids.filter((each) => each === id).length;
-      return ids.length === 0 ? undefined : `shows ${listIds(graph, ids, followed, copyCountOf)}`;
+      return ids.length === 0 ? undefined : `${verb} ${listIds(graph, ids, followed, copyCountOf)}`;
     }
     case 'readReturned': {
       const ids = detail[2].map(({ id }) => id);

@@ -148,7 +148,7 @@ describe('a stall', () => {
     const { paths, sentences } = evidenceOf(steps, stuck);
     expect(paths?.columns).toEqual(['c1-60', 'c1-61']);
     expect(sentences).toEqual([
-      'c1-60 and 59 earlier messages were delivered, but none of the 4 later ones',
+      'c1-60 and 59 earlier messages were delivered, but none of the 4 later ones in time',
       'c1-61 was not acknowledged to c1, and reached no client',
     ]);
   });

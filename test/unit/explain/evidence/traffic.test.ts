@@ -110,6 +110,25 @@ describe('what else happened', () => {
     expect(rankOf('1 unread')).toBeLessThan(rankOf('page'));
   });
 
+  it('counts all requests of a shape, whatever their answers', () => {
+    const answers = ['nothing new', 'nothing new', 'busy', 'nothing new', 'nothing new', 'nothing new'];
+    const polls = answers.map((answer, nth) => [...first.asks(`poll ${nth}`), ...first.answers(answer)]);
+    expect(factsAfter([passed('c1-1'), uploaded('c1-2'), ...polls], missed)).toContain('(1 of 6)');
+  });
+
+  it('compares a retry with the one before it, and counts the first try too', () => {
+    const tries = [1, 2, 3, 4].map((nth) => sender.asks(`key ${nth} ${text('c1-2')}`));
+    expect(factsAfter([passed('c1-1'), asked('c1-2'), ...tries], missed)).toMatch(/key 4‹was 3›.*\(1 of 4\)/);
+  });
+
+  it('does not give the new entries of a list as all that it shows', () => {
+    const ids = ['c1-1', 'c1-2', 'c1-3', 'c1-4'];
+    const entries = ids.map((id) => ({ message: message(id) }));
+    const shows = report(c2, 'listed', 'general', { keptAbove: 0, keptBelow: 10, entries });
+    const finding = { kind: 'out-of-order', messageId: 'c1-1', related: 'c1-2', nodes: [c2] } as const;
+    expect(factsAfter([...ids.map((id) => uploaded(id)), shows], finding)).toContain('shows, among others, 4 messages');
+  });
+
   it('has the causes of an event, if the finding has no message', () => {
     const vote: Entry = { what: 'receive', other: c1, detail: { kind: 'vote' } };
     const inOneEvent = [vote, report(server, 'becameLeader', 1, 2)].map((entry) => ({ ...entry, event: 100 }));
