@@ -40,7 +40,7 @@ export function describeBrokenPage(
   const isBroken = callback === 'connect' ? cannotLogIn : callback === 'older' || neverWorks(callback, instances);
   if (problem === undefined || !isBroken || all.some((program) => hasFailedSince(bootUs, program))) return undefined;
   const lines = error.split('\n').filter((line) => line.trim() !== '' && line !== 'Call log:');
-  const quoted = lines.slice(0, maxQuotedLines).map(quotable);
+  const quoted = lines.slice(0, maxQuotedLines).map((line) => quotable(line));
   const advice =
     callback === 'connect'
       ? ['If the service was still starting, give it a `ready` check, and name it in `after`']

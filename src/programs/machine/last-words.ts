@@ -10,6 +10,8 @@ import { panicsForCaller, parseFrame, preferredFrame, type StackFrame } from './
 const maxLastLines = 4;
 const maxLinesAfterError = 3;
 const maxLineLength = 200;
+/** Node prints over 200 characters before the reason of an unhandled rejection. */
+const maxErrorLength = 500;
 /** A longer pause ends a burst of output. */
 const maxPauseUs = 10_000;
 /** An older line does not explain a later one, or an exit. */
@@ -30,6 +32,8 @@ const errorStart = new RegExp(
     .map(({ source }) => source)
     .join('|'),
 );
+/** Before an uncaught value of any name, Node prints its location, its source line and a caret. */
+const nodeHeading = /^\S.*:\d+\n.*\n\s*\^+$/;
 /** Node prints an error without a stack in brackets, as after a failed `fetch`. The next line has its cause. */
 const stacklessError = /^\[\w*Error: .*\] \{$/;
 const causeStart = /(?<=^ +\[cause\]: )/;
@@ -69,13 +73,16 @@ export class LastWords {
   /** Of a traceback whose error is still to come. */
   #pendingFrame: StackFrame | undefined;
   #previousText = '';
+  /** The last three lines that are not empty, including those without a word. */
+  #precedingTexts: readonly string[] = [];
   /** The traceback of Python that is being printed. */
   #traceback: 'caught' | 'uncaught' | undefined;
 
   add(output: string, atUs: number): void {
     for (const line of output.split('\n')) {
       const text = quotable(line);
-      if (/\w/.test(text) && !goroutineHeader.test(text)) this.#addLine({ text, nth: ++this.#lineCount, atUs });
+      if (/\w/.test(text) && !goroutineHeader.test(text)) this.#addLine({ text, nth: ++this.#lineCount, atUs }, line);
+      if (text !== '') this.#precedingTexts = [...this.#precedingTexts.slice(-2), text];
     }
   }
 
@@ -111,7 +118,7 @@ export class LastWords {
     return line && isRecent(line, atUs) ? line.text : undefined;
   }
 
-  #addLine(line: Line): void {
+  #addLine(line: Line, uncut: string): void {
     const { text, atUs } = line;
     if (atUs - this.#latestUs > maxPauseUs) this.#firstOfBurst = line;
     this.#latestUs = atUs;
@@ -119,12 +126,14 @@ export class LastWords {
     const endsTraceback = this.#traceback !== undefined && !isIndented;
     const role = this.#traceback === 'uncaught' ? 'fatal' : 'latest';
     const start = stacklessError.test(this.#previousText) ? causeStart : errorStart;
-    const errorAt = endsTraceback ? 0 : text.search(start);
+    const errorAt = endsTraceback || nodeHeading.test(this.#precedingTexts.join('\n')) ? 0 : text.search(start);
     if (!isIndented) this.#traceback = text.endsWith(pythonTraceback) ? 'caught' : undefined;
     else if (this.#previousText === pythonTraceback && topOfPython.test(text)) this.#traceback = 'uncaught';
-    if (errorAt >= 0) this.#error = { text: text.slice(errorAt), lines: [line], frame: this.#pendingFrame, role };
-    else if (this.#error && this.#error.lines.length <= maxLinesAfterError) this.#error.lines.push(line);
-    if (errorAt >= 0) this.#pendingFrame = undefined;
+    if (errorAt >= 0) {
+      const error = quotable(uncut, maxErrorLength).slice(errorAt);
+      this.#error = { text: error, lines: [line], frame: this.#pendingFrame, role };
+      this.#pendingFrame = undefined;
+    } else if (this.#error && this.#error.lines.length <= maxLinesAfterError) this.#error.lines.push(line);
     this.#addFrame(text);
     if (errorAt < 0 && stackFrame.test(text)) return;
     if (!isIndented) this.#updateRole(line);
@@ -149,9 +158,9 @@ export class LastWords {
 }
 
 /** A line that is short, and cannot control a terminal. Tabs mark the frames of a stack, and NUL a damaged file. */
-export function quotable(line: string): string {
+export function quotable(line: string, maxLength = maxLineLength): string {
   // The ellipsis also lets masking recognize a secret that is cut.
-  const text = shortenUnmasked(stripVTControlCharacters(line), maxLineLength);
+  const text = shortenUnmasked(stripVTControlCharacters(line), maxLength);
   return text.replace(/(?![\t\0])[\p{Cc}\p{Bidi_Control}]/gu, ' ').trimEnd();
 }
 

@@ -69,3 +69,27 @@ it.each([
   expect(lastWords.frameBefore(0) !== undefined).toBe(isCause);
   expect(lastWords.errorBefore(0) !== undefined).toBe(isCause);
 });
+
+const rejection = `UnhandledPromiseRejection: This error originated either by throwing inside of an async function without a catch block, or by rejecting a promise which was not handled with .catch(). The promise rejected with the reason "Given object does not have a primary column".`;
+
+it.each([
+  [
+    rejection,
+    `\n${rejection}\n    at throwUnhandledRejectionsMode (node:internal/process/promises:392:7) {\n  code: 'A'\n}`,
+  ],
+  ['NotFound: no room', "\nNotFound: no room\n    at join (/app/server.js:3:9) {\n  status: 404,\n  room: 'a'\n}"],
+  ['error: deadlock detected', "\nerror: deadlock detected\n    at parse (/app/server.js:3:9) {\n  code: '40P01'\n}"],
+  ['TypeError: no room', "\nTypeError: no room\n    at join (/app/server.js:3:9) {\n  room: 'a'\n}"],
+  ['no room', 'no room\n(Use `node --trace-uncaught ...` to show where the exception was thrown)'],
+  ['Error: refused', '\n[TypeError: fetch failed] {\n  [cause]: Error: refused\n}'],
+])('the uncaught error of Node follows its caret, whatever its name: %s', (error, output) => {
+  const lastWords = new LastWords();
+  lastWords.add(`${node}\n/app/server.js:3\n  throw error;\n  ^\n${output}\n\nNode.js v22.24.0`, 0);
+  expect(lastWords.errorBefore(0)).toBe(error);
+});
+
+it('the line after the caret of an SQL error is no error', () => {
+  const lastWords = new LastWords();
+  lastWords.add(`${python}\nLINE 1: SELECT a\n               ^\nHINT: Perhaps you meant b.`, 0);
+  expect(lastWords.errorBefore(0)).toBe('json.decoder.JSONDecodeError: Expecting value');
+});
