@@ -29,7 +29,8 @@ export function beginsFault({ entries }: HopGraph, entry: TraceEntry, index: num
   if (what === 'child-crash') return true;
   if (!isFault(entry)) return false;
   const previous = entries[index - 1];
-  const hasReason = what === 'crash' && name === 'exit' && previous?.what === 'exit-reason';
+  // Each exit has an earlier `exit-reason` entry.
+  const hasReason = what === 'crash' && name === 'exit';
   const isConsequence = what === 'lost' && name !== 'drop' && name !== 'tail-drop';
   const isEndOfCrash = what === 'retire' && previous?.node === entry.node && previous.atUs === entry.atUs;
   return !hasReason && !isConsequence && !isEndOfCrash && !isMirror(entry, previous);

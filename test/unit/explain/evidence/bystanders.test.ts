@@ -222,3 +222,14 @@ it('the answer to the last write with the message comes before other requests, a
   const ofTarget = reportOf([...steps, first.asks('poll')], missed).evidence?.steps.find((row) => row.text === 'poll');
   expect(answer?.rank).toBeLessThan(ofTarget!.rank);
 });
+
+it('an exit has one row, even if other entries lie between its reason and the end of its process', () => {
+  const exit: Steps = [
+    { what: 'exit-reason', detail: 'exit code 1' },
+    { node: db, what: 'timer' },
+    { what: 'crash', name: 'exit' },
+    { what: 'boot' },
+  ];
+  const facts = factsAfter([passed('c1-1'), ...exit, sent], missed);
+  expect(facts.match(/.*restarts at/g)).toEqual([expect.stringContaining('ends with exit code 1')]);
+});
