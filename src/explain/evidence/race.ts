@@ -4,7 +4,7 @@
  */
 import type { NodeId } from '../../contract/index.ts';
 import type { RaceHeading, RankedRow } from '../../run/evidence.ts';
-import { operationOf, type SourceLine } from '../../simulator/index.ts';
+import { broadcastOf, operationOf, type SourceLine, type TraceEntry } from '../../simulator/index.ts';
 import type { HopGraph } from '../graph/hop-graph.ts';
 import { type ClientOperation, endOfHoldUs, heldWriteOf, Operations } from '../graph/operations.ts';
 import type { Transfer } from '../trace/transfers.ts';
@@ -39,9 +39,9 @@ export function raceOf({ graph, finding, followed, target, hasWorked, startIndex
     ({ messageId }: ClientOperation) => messageId !== undefined && ids.includes(messageId),
     (operation: ClientOperation) => operation === catchUp,
   ];
-  // A timer or a disk call may belong to an operation that has long ended.
-  const activeAt = (index: number) =>
-    ['timer', 'disk'].includes(graph.at(index).what) ? undefined : operations.at(index);
+  // A timer or a disk call may belong to an operation that has long ended, and a send may wait in its client's queue.
+  const isStep = (entry: TraceEntry) => !['timer', 'disk', 'observe'].includes(entry.what) && !broadcastOf(entry);
+  const activeAt = (index: number) => (isStep(graph.at(index)) ? operations.at(index) : undefined);
   for (const isTied of ties) {
     for (const holdIndex of holds.toReversed()) {
       const held = operations.at(holdIndex);

@@ -128,6 +128,9 @@ export class Operations {
    */
   #ofWrite(write: Transfer, current: ClientOperation | undefined): ClientOperation | undefined {
     const carries = (operation: ClientOperation | undefined) => write.ids.includes(operation?.messageId ?? '');
+    // A timer or a poll may release a send from its client's queue.
+    const released = write.ids.find((id) => this.#graph.paths.get(id)?.hops[0] === write);
+    if (current === undefined && released !== undefined) return this.#sends.get(released);
     const isOfOtherSend = write.isRequest && current?.kind === 'send' && new Set(write.ids).size === 1;
     if (isOfOtherSend && !carries(current)) {
       const send = this.#sends.get(write.ids[0]);
