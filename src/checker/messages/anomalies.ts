@@ -5,7 +5,7 @@ import { itemAt } from '../../base/lists.ts';
 import type { FindingKind, MessageId, NodeId, RoomId, Violation, ViolationDetails } from '../../contract/index.ts';
 import { type MessageCheck, messageChecks } from './checks.ts';
 import type { AnomalyCounts, ExemptedCount, Pending } from './findings.ts';
-import type { ExemptionReason } from './reasons.ts';
+import { type ExemptionReason, exemptionReasons, exemptions } from './reasons.ts';
 import { type MessageName, never } from './records.ts';
 
 /** A violation whose description is computed on demand, because a large room has very many. */
@@ -55,6 +55,7 @@ const repeatedKinds: ReadonlySet<FindingKind> = new Set([
   'reverted',
   'still-pending',
 ]);
+const toleratedReasons = exemptionReasons.filter((reason) => exemptions[reason].state === 'tolerated');
 const maxPerMessage = 8;
 const maxSightings = 10_000;
 
@@ -108,16 +109,23 @@ export class Anomalies {
     for (const check of this.failedChecks) if (messageChecks[check].kind === kind) this.failedChecks.delete(check);
   }
 
-  /** Counts an anomaly that is not reported as a violation, with the reason why. */
+  /**
+   * Counts an anomaly that is not reported as a violation, with the reason why. Each receiver of a message may have
+   * another reason, but the message is counted as tolerated only once.
+   */
   exempt(kind: FindingKind, { id }: MessageName, reason: ExemptionReason): void {
     const byReason = this.#exempted.getOrInsertComputed(kind, () => new Map<ExemptionReason, Set<MessageId>>());
-    byReason.getOrInsertComputed(reason, () => new Set()).add(id);
+    const ids = byReason.getOrInsertComputed(reason, () => new Set());
+    if (ids.has(id)) return;
+    ids.add(id);
+    const [, surplus] = toleratedReasons.filter((each) => byReason.get(each)?.has(id));
+    if (surplus !== undefined) removeId(byReason, surplus, id);
   }
 
   withdrawExemptions(kind: FindingKind, id: MessageId): void {
     const byReason = this.#exempted.get(kind);
     if (byReason === undefined) return;
-    for (const [reason, ids] of byReason) if (ids.delete(id) && ids.size === 0) byReason.delete(reason);
+    for (const reason of byReason.keys()) removeId(byReason, reason, id);
   }
 
   get exempted(): readonly ExemptedCount[] {
@@ -203,6 +211,11 @@ export class Anomalies {
       return cause.takenSeq === undefined || cause.takenSeq < seq;
     });
   }
+}
+
+function removeId(byReason: Map<ExemptionReason, Set<MessageId>>, reason: ExemptionReason, id: MessageId): void {
+  const ids = byReason.get(reason);
+  if (ids?.delete(id) && ids.size === 0) byReason.delete(reason);
 }
 
 /**

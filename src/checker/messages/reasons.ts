@@ -12,8 +12,8 @@ const reasons = {
   absent: { state: 'not expected', text: 'the client was not subscribed, or left before it arrived' },
   retention: { state: 'not expected', text: 'older than the claimed history, or than the list that the client shows' },
 
+  // A message counts only for the first of these that applies at any receiver, so those that a claim allows come last.
   'handler-error': { state: 'tolerated', text: "the client's handler failed for it" },
-  'may-miss': { state: 'tolerated', text: 'the guarantees allow a loss during a fault, or when a connection ends' },
   'not-persisted': { state: 'tolerated', text: 'not persisted, and a server restarted' },
   'clock-step': {
     state: 'tolerated',
@@ -22,6 +22,7 @@ const reasons = {
   unacknowledged: { state: 'tolerated', text: 'never acknowledged, and a fault, a hold or an overload hit its path' },
   refused: { state: 'tolerated', text: 'refused at once, under load or at a size that the scenario does not state' },
   'outside-model': { state: 'tolerated', text: 'the faults exceeded the fault model' },
+  'may-miss': { state: 'tolerated', text: 'the guarantees allow a loss during a fault, or when a connection ends' },
   'at-least-once': { state: 'tolerated', text: 'at-least-once allows it' },
   unordered: { state: 'tolerated', text: 'the claimed order allows it' },
   delayed: { state: 'tolerated', text: 'a fault, or the catch-up after one, delayed it' },

@@ -4,7 +4,7 @@
  */
 
 import type { MessageCounts } from '../../../src/checker/index.ts';
-import type { ExemptionReason } from '../../../src/checker/messages/reasons.ts';
+import { type ExemptionReason, exemptionReasons, exemptions } from '../../../src/checker/messages/reasons.ts';
 import type { FindingKind, Violation } from '../../../src/contract/index.ts';
 
 export interface Verdict {
@@ -23,6 +23,8 @@ class Table extends Map<string, Set<string>> {
     return [...(this.get(key) ?? [])].sort();
   }
 }
+
+const tolerated = exemptionReasons.filter((reason) => exemptions[reason].state === 'tolerated');
 
 export class Expected {
   readonly #findings = { certain: new Table(), possible: new Table() };
@@ -83,10 +85,13 @@ export class Expected {
     const found = new Map(exempted.map(({ kind, reason, count }) => [`${kind} ${reason}`, count]));
     return [...new Set([...found.keys(), ...certain.keys()])].flatMap((key) => {
       const count = found.get(key) ?? 0;
-      const isInRange = certain.of(key).length <= count && count <= possible.of(key).length;
-      return isInRange
-        ? []
-        : `${count} exempted as ${key}: at least [${certain.of(key)}], at most [${possible.of(key)}]`;
+      // A message counts only for its first tolerated reason.
+      const [kind] = key.split(' ');
+      const rivals = tolerated.map((reason) => `${kind} ${reason}`);
+      const outranked = rivals.slice(0, Math.max(0, rivals.indexOf(key))).flatMap((rival) => possible.of(rival));
+      const least = certain.of(key).filter((id) => !outranked.includes(id));
+      const isInRange = least.length <= count && count <= possible.of(key).length;
+      return isInRange ? [] : `${count} exempted as ${key}: at least [${least}], at most [${possible.of(key)}]`;
     });
   }
 }

@@ -510,6 +510,12 @@ describe('a hold or a load', () => {
       expect(outcome(connected, underLoad(acknowledged(100)), refusalOf('b'), missed)).toMatch(/^passed .*may-miss/);
       expect(outcome(connected, underLoad(acknowledged(100)), refusalOf('a'), missed)).toBe('not-delivered');
     });
+
+    it('counts a refused message once, although its sender misses it for another reason', () => {
+      const refusal = underLoad(at(100.2, 'b broadcast own; own unknown'));
+      const { counts } = check(connected, refusal, at(101, 'b unsubscribed'));
+      expect(counts.exempted).toEqual([{ kind: 'lost', reason: 'refused', count: 1 }]);
+    });
   });
 
   it('exempts no loss', () => {
