@@ -19,7 +19,7 @@ const names = ['ordered', 'exactly-once', 'all-or-nothing', 'persisted', 'on tim
 
 export type TileName = (typeof names)[number];
 
-export type Tile = { readonly name: TileName; readonly text: string } & (
+export type Tile = { readonly name: TileName | 'liveness'; readonly text: string } & (
   | { readonly status: 'violated'; readonly finding: Finding }
   | { readonly status: 'holds' | 'weaker' | 'unclaimed' | 'unchecked' }
 );
@@ -78,7 +78,9 @@ function allTilesOf(checked: Checked): readonly Tile[] {
     const { finding, key = finding?.key } = firstFindingOf(name, checked);
     if (finding !== undefined && key !== undefined) {
       const text = `${describeKey(key)}${finding.waiver === null ? '' : ' (waived)'}`;
-      return { name, status: 'violated', text, finding };
+      // Liveness is checked without a deadline too, and its findings share the deadline's tile.
+      const isLiveness = name === 'on time' && !isClaimed(name, checked);
+      return { name: isLiveness ? 'liveness' : name, status: 'violated', text, finding };
     }
     if (!isClaimed(name, checked))
       return { name, status: 'unclaimed', text: name === 'on time' ? 'no deadline' : 'not claimed' };

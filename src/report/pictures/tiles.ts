@@ -14,6 +14,7 @@ const rules: Readonly<Record<Tile['name'], string>> = {
   'all-or-nothing': 'A message that is acknowledged or delivered reaches all members.',
   persisted: 'An acknowledged message survives crashes.',
   'on time': 'A message arrives within the deadline unless a fault delays it, and the system recovers from each fault.',
+  liveness: 'Sends succeed while nothing fails, and the system recovers from each fault.',
 };
 
 export function tilesMarkup(tiles: readonly ShownTile[]): Markup {

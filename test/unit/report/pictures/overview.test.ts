@@ -17,6 +17,7 @@ import { caseOfSeed } from '../../../../src/search/load/generated.ts';
 import { countersOf } from '../../../../src/search/totals/of-run.ts';
 import { broadcastOf, isObservation } from '../../../../src/simulator/index.ts';
 import { findingOf } from '../../../support/exploration-results.ts';
+import { violationOf } from '../../../support/results.ts';
 import { run } from '../../../support/run.ts';
 import { tuttiIn } from '../../../support/scenario-folder.ts';
 import { temporaryFolder } from '../../../support/temporary-folder.ts';
@@ -176,6 +177,15 @@ describe('the tile of the deadline', () => {
     [['faults=[]', 'deadlines.delivery=1ms'], 'violated'],
   ])('with %j is %s', (set, status) => {
     expect(overviewWith(...set).tiles.at(-1)).toMatchObject({ name: 'on time', status });
+  });
+
+  it('is called liveness for a finding in a scenario without a deadline', () => {
+    const prepared = prepareScenario('protocol: raft-chat\nworkload: { broadcasts: 1 }', { set: ['deadlines={}'] });
+    const result = run({ system: prepared, case: caseOfSeed(prepared, '1') });
+    const violation = violationOf('liveness/send-failed', 'c1 fails to send c1-1');
+    const finding = { ...violation, key: { name: 'send-failed' }, faults: [], test: null, waiver: null } as const;
+    const { tiles } = overviewOf({ ...result, findings: [finding] }, countersOf(result));
+    expect(tiles.at(-1)).toMatchObject({ name: 'liveness', status: 'violated', text: 'a send fails' });
   });
 });
 
