@@ -33,6 +33,8 @@ const endOfJsonString = /(?<!["']:)\\{0,7}"(?:, ?\\{0,7}"|[}\]])/y;
 /** `util.inspect` prints each line of a long string as its own literal. */
 const nextLiteral = new RegExp(String.raw`${colour} \+\s{1,80}${colour}(?=${quote})`, 'y');
 const scheme = new RegExp(schemeName, 'iy');
+/** Follows the name of a table in SQL: `"user"."name"`. */
+const afterQualifier = new RegExp(String.raw`\.${quote}\w`, 'y');
 const afterField = new RegExp(`${colour} ?(?::|=>)`, 'y');
 /**
  * A part of a list or an object, except a string: a colour, escaped white space, a word or a character. A list that
@@ -104,8 +106,9 @@ function valueAt(text: string, offset: number, name: string): Found | undefined 
   const followsComma = text[offset - 1] === ',';
   // In `["auth",{"text":"a"}]`, the object after the comma is the data of an event.
   if (string === undefined) return followsComma && text[start] === '{' ? undefined : itemsAt(text, start, name);
-  // In `{"type":"auth","room":1}`, the string after the comma is the next field.
-  return followsComma && matchAt(afterField, text, string.end) ? undefined : string;
+  // In `{"type":"auth","room":1}` and `SELECT "password", "user"."name"`, the string after the comma is the next name.
+  const isName = [afterField, afterQualifier].some((pattern) => matchAt(pattern, text, string.end));
+  return followsComma && isName ? undefined : string;
 }
 
 function bareValueAt(text: string, offset: number): Found | undefined {

@@ -39,6 +39,8 @@ it.each([
   '{"key":"a","keys":["a"],"idempotencyKey":"a","state_key":"a","nextPageToken":"a","cursor":"a","author":"a"}',
   'GET /?key=a&sync_token=a HTTP/1.1\r\nIdempotency-Key: a\r\nSec-WebSocket-Key: a\r\n',
   '{"type":"auth","room":"a","token":null,"max_tokens":100,"token_type":"a","url":"/?token=","auth_events":["a"]}',
+  `SELECT "User"."password" AS "User_password", "User"."token", "User"."avatar" ("password", "«a»"). 'token', '«a»'.`,
+  '{"password":"«a»"."b"}',
   'auth: ann has joined\nbad token: expired at auth.js:12:3 http://auth:3000/a chat:auth:c1 token=$1 \\nkey=a',
 ])('masks the marked parts of %j', (marked) => {
   const text = marked.replace(/[«»]/g, '');
