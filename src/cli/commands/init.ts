@@ -12,7 +12,7 @@ import { servers, skeletons } from '../init/clients.ts';
 import { usesCompose } from '../init/compose-files.ts';
 import { languageIn } from '../init/dependencies.ts';
 import { olderNodeIn } from '../init/node-version.ts';
-import { foldersUpToRepository } from '../init/package-manager.ts';
+import { foldersUpToRepository, packageManagerIn } from '../init/package-manager.ts';
 import { projectStart } from '../init/project-start.ts';
 import { manualPage, type Start, shippedText, startDateLine, type Template } from '../init/template.ts';
 import { githubWorkflow, workflowPath } from '../init/workflow.ts';
@@ -250,7 +250,7 @@ function writeWorkflow(folder: string, scenario: string, terminal: Terminal): st
     ...list('Compare BUILD with your own commands:', needs.doubts),
     ...list('It does not provide all that the scenario needs. Complete PACKAGES or BUILD:', needs.gaps),
     ...(hasChaos ? [] : [`Add \`chaos: everything\` to ${scenario}: without chaos, the job for pull requests fails.`]),
-    'Commit the workflow, your lock file and the archive of tutti.',
+    `Commit the workflow, ${packageManagerIn(folder).name === 'pnpm' ? 'pnpm-workspace.yaml, ' : ''}your lock file and the archive of tutti.`,
     `Manual: ${manualPage('ci')}`,
   ].join('\n');
 }

@@ -4,6 +4,7 @@ import { z } from 'zod';
 import { ancestorsOf, contains, repositoryOf } from '../../base/files/folders.ts';
 import { jsonIn } from '../../base/files/manifest.ts';
 import { exists } from '../../base/files/read.ts';
+import { shellQuoted } from '../../base/shell.ts';
 
 interface PackageManager {
   readonly name: string;
@@ -28,7 +29,14 @@ const npm: PackageManager = {
 /** Corepack reads the version from `package.json` itself, but does not support Bun. */
 const managersFor = (bun: string): readonly PackageManager[] => [
   npm,
-  { name: 'pnpm', locks: ['pnpm-lock.yaml'], setUp: corepack, install: 'pnpm install', add: 'pnpm add --save-dev' },
+  {
+    name: 'pnpm',
+    locks: ['pnpm-lock.yaml'],
+    setUp: corepack,
+    install: 'pnpm install',
+    // pnpm fails until the project allows or denies each build script. koffi's binaries are packages, and need none.
+    add: `pnpm add --save-dev ${shellQuoted('--allow-build=!koffi')}`,
+  },
   { name: 'yarn', locks: ['yarn.lock'], setUp: corepack, install: 'yarn install', add: 'yarn add --dev' },
   {
     name: 'bun',

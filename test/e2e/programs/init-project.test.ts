@@ -4,6 +4,7 @@ import { existsSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
 import { parse } from 'yaml';
+import { shellQuoted } from '../../../src/base/shell.ts';
 import { readCompose } from '../../../src/search/load/compose.ts';
 import { describeLinux } from '../../fidelity/linux/compare.ts';
 import { tuttiIn } from '../../support/scenario-folder.ts';
@@ -132,7 +133,7 @@ describe('without Docker Compose', () => {
 
 it.each([
   ['package-lock.json', 'npm install --save-dev ./tutti-'],
-  ['pnpm-lock.yaml', 'pnpm add --save-dev tutti@file:./tutti-'],
+  ['pnpm-lock.yaml', `pnpm add --save-dev ${shellQuoted('--allow-build=!koffi')} tutti@file:./tutti-`],
   ['yarn.lock', 'yarn add --dev tutti@file:./tutti-'],
   ['bun.lock', 'bun add --dev tutti@file:./tutti-'],
 ])('beside %s, the next step is %s', async (lock, command) => {
