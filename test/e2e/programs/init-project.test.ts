@@ -134,10 +134,22 @@ describe('without Docker Compose', () => {
 it.each([
   ['package-lock.json', 'npm install --save-dev ./tutti-'],
   ['pnpm-lock.yaml', `pnpm add --save-dev ${shellQuoted('--allow-build=!koffi')} tutti@file:./tutti-`],
-  ['yarn.lock', 'yarn add --dev tutti@file:./tutti-'],
+  ['yarn.lock', 'yarn add --dev -W tutti@file:./tutti-'],
   ['bun.lock', 'bun add --dev tutti@file:./tutti-'],
 ])('beside %s, the next step is %s', async (lock, command) => {
   const folder = temporaryFolder({ [lock]: '', 'package.json': '{}', 'server.js': '' });
+  expect((await tuttiIn(folder, ['init'])).out).toContain(command);
+});
+
+const yarnLock = '# generated\n\n__metadata:\n  version: 10\n';
+const nodeLinker = { '.yarnrc.yml': 'nodeLinker: node-modules' };
+
+it.each([
+  [{ 'package.json': '{ "packageManager": "yarn@1.22.22" }' }, 'yarn add --dev -W tutti@'],
+  [{ 'package.json': '{ "packageManager": "yarn@4.19.0" }' }, 'yarn add --dev tutti@'],
+  [{ 'package.json': '{}', 'yarn.lock': yarnLock }, 'yarn add --dev tutti@'],
+])('only Yarn 1 gets -W: %j', async (files, command) => {
+  const folder = temporaryFolder({ ...files, ...nodeLinker, 'server.js': '' });
   expect((await tuttiIn(folder, ['init'])).out).toContain(command);
 });
 
