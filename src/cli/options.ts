@@ -7,7 +7,8 @@
 import { type Command, Option } from 'commander';
 import { expandPattern } from '../base/files/patterns.ts';
 import type { ExitCode } from '../judge/exit-codes.ts';
-import { maxFirstSeed, optionFlag } from '../report/command.ts';
+import { optionFlag } from '../report/arguments.ts';
+import { maxFirstSeed } from '../report/command.ts';
 import { InputError } from '../scenario/errors.ts';
 import { duration, readQuantity } from '../scenario/values/units.ts';
 import { setShowsSecrets } from '../search/load/show-secrets.ts';

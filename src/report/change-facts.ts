@@ -46,7 +46,8 @@ export function restoreFacts({ changed, changedBinaries }: Changes, command: str
   const otherNode = changedBinaries.find(({ isNode, recorded, current }) => isNode && recorded !== current);
   const version = otherNode?.recorded?.slice(1);
   // npm's package `node` has the official binaries. npx puts it first on the PATH, so tutti itself runs on it too.
-  if (version !== undefined && isSupportedNode(version))
+  const usesNpx = command.startsWith('npx ');
+  if (usesNpx && version !== undefined && isSupportedNode(version))
     commands.push(command.replace(/^npx/, `npx --package node@${version}`));
   return fact('Restore', commands, 'command');
 }

@@ -1,19 +1,10 @@
 /** Command lines that users can paste into a shell, such as the one that repeats a run. */
 
-import { isWindows, shellQuoted } from '../base/shell.ts';
+import { tuttiCommand } from '../base/files/package-manager.ts';
 import { isShortRun, type RunIdentity } from '../run/index.ts';
 import type { RunSource } from '../search/failures/failure.ts';
 import type { Suite } from '../search/report.ts';
-
-/** Values of a command's options by name: `stopOnFirst: true` is `--stop-on-first`. */
-type OptionValues = Readonly<Record<string, string | boolean | readonly string[] | undefined>>;
-
-/** An invocation of the command line. */
-export interface CommandCall {
-  readonly command: 'accept' | 'run' | 'replay' | 'explore' | 'keep';
-  readonly file: string | readonly string[];
-  readonly options?: OptionValues;
-}
+import { argumentsOf, type CommandCall, type OptionValues } from './arguments.ts';
 
 /** Returns the command-line options that make another command load the same scenario, protocol and overrides. */
 export function scenarioOptionsOf({ protocolSpecifier, mutant, sets }: Suite): OptionValues {
@@ -40,14 +31,9 @@ export function repeatCall(file: string, { seed, planned = [] }: RunIdentity, op
   return { command, file, options: { test: planned, ...options, set: [...sets, `seed=${JSON.stringify(seed)}`] } };
 }
 
-/** The call as a line for a shell, with quotes where needed. */
-export function commandLine({ command, file, options = {} }: CommandCall): string {
-  const optionWords = Object.entries(options).flatMap(([name, value]) => {
-    if (value === undefined) return [];
-    if (typeof value === 'boolean') return [optionFlag(name, value)];
-    return [value].flat().flatMap((one) => [optionFlag(name), one]);
-  });
-  return ['npx', 'tutti', command, ...[file].flat().map(fileArgument), ...optionWords].map(shellQuoted).join(' ');
+/** The call as a line for a shell in the current folder. */
+export function commandLine(call: CommandCall): string {
+  return `${tuttiCommand()} ${argumentsOf(call)}`;
 }
 
 /**
@@ -59,18 +45,6 @@ export function replayLine(file: string, { scenario, fingerprint, set }: RunSour
   if (values.length === 0) return commandLine({ command: 'replay', file, options: { set } });
   const options = set === undefined ? values : [...values, `set: ${JSON.stringify(set)}`];
   return `replay(${JSON.stringify(file)}, { ${options.join(', ')} })`;
-}
-
-/** `--stop-on-first` for `stopOnFirst`, or `--no-shrink`. */
-export function optionFlag(name: string, isOn = true): string {
-  return `--${isOn ? '' : 'no-'}${name.replace(/[A-Z]/g, (letter) => `-${letter.toLowerCase()}`)}`;
-}
-
-/** Returns a path that commander cannot mistake for an option: `./-a.yaml` for `-a.yaml`. */
-function fileArgument(file: string): string {
-  // Use forward slashes on Windows, because backslashes would need quotes in Git Bash.
-  const path = isWindows ? file.replaceAll('\\', '/') : file;
-  return path.startsWith('-') ? `./${path}` : path;
 }
 
 export function pathInFolder(folder: string, name: string): string {

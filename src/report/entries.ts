@@ -19,9 +19,10 @@ import {
   joinedByPlace,
   type KnownLine,
 } from '../search/verdicts.ts';
+import type { CommandCall } from './arguments.ts';
 import { blockOf } from './block.ts';
 import { shrunkSizesText, sizeFacts } from './bounds.ts';
-import { type CommandCall, commandLine, pathInFolder, repeatCall, replayLine, scenarioOptionsOf } from './command.ts';
+import { commandLine, pathInFolder, repeatCall, replayLine, scenarioOptionsOf } from './command.ts';
 import { formatCount, pluralize } from './format.ts';
 import { type Fact, type FindingBlock, fact } from './summary.ts';
 

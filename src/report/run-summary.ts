@@ -14,9 +14,10 @@ import {
 import { type FailureReport, nameOfRun, type RunResult } from '../run/index.ts';
 import { type Counters, sumOfCounters } from '../search/totals/counters.ts';
 import { countersOf } from '../search/totals/of-run.ts';
+import type { CommandCall } from './arguments.ts';
 import { blockOf } from './block.ts';
 import { checkedFacts, questionFacts, warningFacts } from './checked-facts.ts';
-import { type CommandCall, commandLine } from './command.ts';
+import { commandLine } from './command.ts';
 import { pluralize } from './format.ts';
 import { isAboutTime, latencyFacts } from './latency.ts';
 import { type Fact, fact, type Summary } from './summary.ts';

@@ -1,10 +1,11 @@
 import { dirname, join, relative, resolve } from 'node:path';
+import { foldersUpToRepository, packageManagerIn, tuttiCommand } from '../../base/files/package-manager.ts';
 import { exists, readText } from '../../base/files/read.ts';
 import { createFolder, removeIfPossible, writeAtomically } from '../../base/files/write.ts';
 import { supportedNodeVersions } from '../../base/installation/version.ts';
 import { shellQuoted } from '../../base/shell.ts';
 import { ExitCode } from '../../judge/exit-codes.ts';
-import { optionFlag } from '../../report/command.ts';
+import { optionFlag } from '../../report/arguments.ts';
 import { InputError } from '../../scenario/errors.ts';
 import { readSource, SourceDocument } from '../../scenario/source.ts';
 import { pickOne, usageError } from '../errors.ts';
@@ -12,7 +13,6 @@ import { servers, skeletons } from '../init/clients.ts';
 import { usesCompose } from '../init/compose-files.ts';
 import { languageIn } from '../init/dependencies.ts';
 import { olderNodeIn } from '../init/node-version.ts';
-import { foldersUpToRepository, packageManagerIn } from '../init/package-manager.ts';
 import { projectStart } from '../init/project-start.ts';
 import { manualPage, type Start, shippedText, startDateLine, type Template } from '../init/template.ts';
 import { githubWorkflow, workflowPath } from '../init/workflow.ts';
@@ -132,8 +132,8 @@ function protocolStart(folder: string): Start {
     ],
     next: [
       'One run passes, but a search finds a race across the `await` in the server:',
-      `  npx tutti run ${scenario}`,
-      `  npx tutti explore ${scenario} --stop-on-first`,
+      `  ${tuttiCommand()} run ${scenario}`,
+      `  ${tuttiCommand()} explore ${scenario} --stop-on-first`,
     ].join('\n'),
   };
 }
@@ -151,7 +151,7 @@ function programStart(folder: string): Start {
       copy('server.mjs', 'examples/node/http-chat/server.mjs', 'a chat server: replace it with your own service'),
       copy('client.mjs', 'examples/node/http-chat/client.mjs', 'a person who uses it'),
     ],
-    next: `Run the scenario, and see which message a client misses:\n  npx tutti run ${shellQuoted(path)}`,
+    next: `Run the scenario, and see which message a client misses:\n  ${tuttiCommand()} run ${shellQuoted(path)}`,
   };
 }
 
@@ -191,7 +191,7 @@ export const initCommand = defineCommand({
     const isExample = options.program || (!isProject && options.ci === undefined);
     const existing = isExample ? [join(folder, 'tutti.yaml')].find(exists) : scenarioIn(folder);
     if (existing !== undefined && options.ci === undefined) {
-      const remedy = `run it with npx tutti explore ${shellQuoted(existing)}, or move it away to start again`;
+      const remedy = `run it with ${tuttiCommand()} explore ${shellQuoted(existing)}, or move it away to start again`;
       throw InputError.of(existing, 'there is a scenario already, so init writes nothing', remedy);
     }
     const start = existing === undefined ? await startIn(folder, isProject, options, terminal) : undefined;

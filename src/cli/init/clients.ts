@@ -31,7 +31,7 @@ export interface ClientTemplate {
   readonly files: Readonly<Record<string, string>>;
   readonly start: { readonly run: string } | { readonly exec: string };
   readonly packages: Readonly<Record<string, string>>;
-  /** The command that the client needs after its packages are installed. */
+  /** A command of the client's packages, which must run once after their installation. */
   readonly prepare?: string;
 }
 
@@ -170,7 +170,7 @@ export const skeletons: Readonly<Record<string, ClientTemplate>> = {
     files: { 'user.mjs': 'scenarios/clients/skeletons/user.mjs' },
     start: { exec: 'node tutti/user.mjs' },
     packages: { 'playwright-core': '1.66.1' },
-    prepare: 'npx playwright-core install --with-deps --only-shell chromium',
+    prepare: 'playwright-core install --with-deps --only-shell chromium',
   },
   python: {
     files: { 'client.py': 'scenarios/clients/skeletons/client.py' },

@@ -3,6 +3,7 @@ import { isAbsolute, join, relative, resolve } from 'node:path';
 import { stringify } from 'yaml';
 import { ancestorsOf, contains, nearestWith, withForwardSlashes } from '../../base/files/folders.ts';
 import { manifestIn } from '../../base/files/manifest.ts';
+import { packageManagerIn, tuttiCommand } from '../../base/files/package-manager.ts';
 import { exists, readText } from '../../base/files/read.ts';
 import { shellQuoted } from '../../base/shell.ts';
 import { findBinary, installationRemedy } from '../../programs/index.ts';
@@ -15,7 +16,6 @@ import { type Application, applicationIn, findApplication, type Wishes } from '.
 import { skeletons } from './clients.ts';
 import { type ComposeFiles, composeFilesFor, usesCompose } from './compose-files.ts';
 import { languageIn } from './dependencies.ts';
-import { packageManagerIn } from './package-manager.ts';
 import { freeName, proposalFor, type ScenarioProposal } from './proposal.ts';
 import { isDatabase, serverOf } from './services.ts';
 import { inFolder, manualPage, type Start, shippedText, startDateLine } from './template.ts';
@@ -130,9 +130,9 @@ function stepsOf(
     ...(program?.linux?.prepare ?? []).map((command) =>
       inFolder(relative(folder, program?.linux?.root ?? '.'), command),
     ),
-    ...(client.prepare === undefined ? [] : [client.prepare]),
-    'npx tutti run',
-    'npx tutti explore',
+    ...(client.prepare === undefined ? [] : [`${manager.exec} ${client.prepare}`]),
+    `${tuttiCommand(folder)} run`,
+    `${tuttiCommand(folder)} explore`,
   ];
   const steps = [
     ...(translation?.errors ?? []).map((error) => formatError(error).replaceAll('\n', '\n   ')),

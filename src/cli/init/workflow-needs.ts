@@ -7,6 +7,7 @@ import { basename, dirname, isAbsolute, join, relative, resolve } from 'node:pat
 import { unlessFileError } from '../../base/files/file-error.ts';
 import { contains, repositoryOf, withForwardSlashes } from '../../base/files/folders.ts';
 import { manifestIn } from '../../base/files/manifest.ts';
+import { foldersUpToRepository, packageManagerIn } from '../../base/files/package-manager.ts';
 import { exists, kindOfPath, readText } from '../../base/files/read.ts';
 import {
   basePythonOf,
@@ -32,7 +33,6 @@ import { skeletons } from './clients.ts';
 import { commandsOf, moduleOf, optionWithValue, scriptCalledBy } from './entry.ts';
 import { goBuildOf } from './go.ts';
 import { type NodeVersion, nodeVersionIn, olderNodeRangeIn } from './node-version.ts';
-import { foldersUpToRepository, packageManagerIn } from './package-manager.ts';
 import { environmentCommands, pythonProjectAbove, pythonVersionFileOf } from './python.ts';
 import { inFolder } from './template.ts';
 
@@ -142,7 +142,7 @@ function needsOfProgram(program: ProgramPlan, scenarioFolder: string, folder: st
     ...modules.flatMap((file) => needsOfModule(file, place)),
     ...otherFiles.filter((file) => isOutput(file, place)).map((file) => missingOutput(file, place)),
     { possibleBuild: program.image === undefined && program.exec ? buildAbove(place.cwd, place) : undefined },
-    { build: browser === undefined ? [] : [browser] },
+    { build: browser === undefined ? [] : [`${packageManagerIn(folder).exec} ${browser}`] },
   ];
 }
 

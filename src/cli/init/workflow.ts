@@ -4,6 +4,7 @@
  */
 import { join, relative, resolve } from 'node:path';
 import { repositoryOf, withForwardSlashes } from '../../base/files/folders.ts';
+import { tuttiCommand } from '../../base/files/package-manager.ts';
 import { shellQuoted } from '../../base/shell.ts';
 import type { Template } from './template.ts';
 import { sandboxPackage, type WorkflowNeeds } from './workflow-needs.ts';
@@ -82,6 +83,7 @@ export function githubWorkflow(folder: string, path: string, needs: WorkflowNeed
   const root = rootOf(folder);
   const inRepository = (name: string) => pathFrom(root, join(folder, name));
   const scenario = shellQuoted(withForwardSlashes(path));
+  const tutti = tuttiCommand(folder);
   const keepFailures = `      - uses: actions/upload-artifact@v7
         if: failure()
         with: { name: tutti-failures, path: ${inRepository('failures')} }`;
@@ -114,7 +116,7 @@ jobs:
 ${setUp(needs, root)}
 ${setUpBase(scenario)}
       # Fails for a regression, and for findings that are new or worse than in the base.
-      - run: npx tutti explore ${scenario} --test smoke \${BASE:+--base "$BASE"} --reporter html
+      - run: ${tutti} explore ${scenario} --test smoke \${BASE:+--base "$BASE"} --reporter html
       - uses: actions/cache/save@v6
         if: always() && env.BASE && steps.base-report.outputs.cache-hit != 'true'
         with: ${baseReport}
@@ -127,7 +129,7 @@ ${keepFailures}
       - uses: actions/checkout@v7
 ${setUp(needs, root)}
       # Fails for each finding that tutti accept has not added to known.
-      - run: npx tutti explore ${scenario} --for 1h --reporter html
+      - run: ${tutti} explore ${scenario} --for 1h --reporter html
 ${keepFailures}
 `;
   return {

@@ -3,6 +3,7 @@
 import { InputError } from '../../api/inputs.ts';
 import { escapeLineBreaks } from '../../base/escape.ts';
 import { markOutputFile } from '../../base/files/output-marker.ts';
+import { packageManagerIn } from '../../base/files/package-manager.ts';
 import { requireWritable, writeAtomically } from '../../base/files/write.ts';
 import { type FindingKey, isSameKey } from '../../contract/finding-key.ts';
 import { explainFinding } from '../../explain/index.ts';
@@ -91,7 +92,7 @@ export function writeTraces(
     }
   }
   terminal.print(outcomeText(result, failure?.finding.key));
-  terminal.print('to open a trace: npx playwright-core show-trace FILE');
+  terminal.print(`to open a trace: ${packageManagerIn('.').exec} playwright-core show-trace FILE`);
   return ExitCode.ok;
 }
 

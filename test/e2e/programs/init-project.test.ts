@@ -153,6 +153,23 @@ it.each([
   expect((await tuttiIn(folder, ['init'])).out).toContain(command);
 });
 
+it.each([
+  [{ name: 'pnpm' }, 'pnpm exec'],
+  [{ name: 'yarn' }, 'yarn run'],
+  [[{ name: 'pnpm' }, { name: 'npm' }], 'npx'],
+])('if devEngines allows %j, each command starts with %s', async (packageManager, exec) => {
+  const manifest = JSON.stringify({ devEngines: { packageManager } });
+  const folder = temporaryFolder({ '.git': '', 'package.json': manifest, 'server.js': '' });
+  const { out } = await tuttiIn(folder, ['init', '--ci', 'github', '--client', 'page']);
+  for (const command of ['playwright-core install', 'tutti run']) expect(out).toContain(`  ${exec} ${command}`);
+  const workflow = readFileSync(join(folder, '.github/workflows/tutti.yml'), 'utf8');
+  expect(workflow).toMatch(new RegExp(`run: ${exec} .*tutti explore`));
+  expect(workflow).toContain(`  ${exec} playwright-core install`);
+  const crash = { protocol: 'newsfeed', faults: [{ at: '500ms', crash: 'gateway', restart: '200ms' }] };
+  writeFileSync(join(folder, 'crash.yaml'), JSON.stringify(crash));
+  expect((await tuttiIn(folder, ['run', 'crash.yaml'])).out).toContain(`${exec} tutti replay`);
+});
+
 it('says where to run --ci if the scenario is in another folder', async () => {
   const folder = temporaryFolder({ '.git': '', 'package.json': '{}', 'my-room/tutti.yaml': 'protocol: raft-chat' });
   expect((await tuttiIn(folder, ['init', '--ci', 'github'])).err).toMatch(/run\s+init\s+in\s+its\s+folder/);

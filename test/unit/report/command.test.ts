@@ -1,7 +1,8 @@
 import { execFileSync } from 'node:child_process';
 import { describe, expect, it } from 'vitest';
 import { shellQuoted } from '../../../src/base/shell.ts';
-import { commandLine, optionFlag } from '../../../src/report/command.ts';
+import { optionFlag } from '../../../src/report/arguments.ts';
+import { commandLine } from '../../../src/report/command.ts';
 import { isWindows } from '../../support/platform.ts';
 
 describe('commandLine', () => {

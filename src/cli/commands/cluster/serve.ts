@@ -1,6 +1,7 @@
 import { resolve } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { defined } from '../../../base/assert.ts';
+import { tuttiCommand } from '../../../base/files/package-manager.ts';
 import { shellQuoted } from '../../../base/shell.ts';
 import { type ClusterConfig, clusterOf, readConfig, urlOf } from '../../../cluster/config.ts';
 import { initFolder } from '../../../cluster/data-folder.ts';
@@ -178,7 +179,7 @@ async function serveLocal(
     throw InputError.of(file, `${failures} of ${names.length} nodes cannot start`, 'the lines above say why');
   }
   terminal.print(
-    `\nThe cluster of ${file} runs. Ctrl-C stops it. In other terminals:\n  npx tutti cluster chat${data === localFolder ? '' : ` --data ${shellQuoted(data)}`}\nKill any node: it starts again, and no message is lost.\n`,
+    `\nThe cluster of ${file} runs. Ctrl-C stops it. In other terminals:\n  ${tuttiCommand()} cluster chat${data === localFolder ? '' : ` --data ${shellQuoted(data)}`}\nKill any node: it starts again, and no message is lost.\n`,
   );
   const supervise = async ([name, server]: [string, ServerProcess]) => {
     for (let end = await server.ended; !signal.aborted; end = await server.ended) {

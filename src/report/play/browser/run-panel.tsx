@@ -2,7 +2,7 @@
 import { useState } from 'preact/hooks';
 import type { SavedRun } from '../../../search/failures/failure.ts';
 import { runText } from '../../../search/failures/file-data.ts';
-import { commandLine } from '../../command.ts';
+import { argumentsOf } from '../../arguments.ts';
 import { formatTime } from '../../pictures/diagram-data.ts';
 import { markup } from '../../pictures/markup.ts';
 import { type ShownTile, tilesMarkup } from '../../pictures/tiles.ts';
@@ -62,7 +62,7 @@ export function RunPanel({ run: { scene, saved, error, stage }, frame, onSeek, .
 /** The paths of the user's own files are relative to `failures`, so a run that names one must move there. */
 function ReplayHint({ saved: { scenario, protocol, set }, file }: { readonly saved: SavedRun; readonly file: string }) {
   const mustMove = [scenario, protocol].some((path) => path?.startsWith('.'));
-  const command = commandLine({
+  const words = argumentsOf({
     command: 'replay',
     file: mustMove ? `${savedFolder}/${file}` : file,
     options: { set },
@@ -70,7 +70,7 @@ function ReplayHint({ saved: { scenario, protocol, set }, file }: { readonly sav
   return (
     <p role="status" class="banner">
       {mustMove && `Move the file into the folder ${savedFolder} of your project. `}
-      Repeat this run with <code class="command">{command}</code>
+      Repeat this run with <code class="command">npx tutti {words}</code>
     </p>
   );
 }
