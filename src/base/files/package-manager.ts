@@ -17,6 +17,7 @@ interface PackageManager {
   readonly add: string;
   /** Runs the command of an installed package, such as tutti. */
   readonly exec: string;
+  readonly defaultsToPlugAndPlay?: boolean;
 }
 
 const corepack = ['npm install --global corepack', 'corepack enable'];
@@ -47,10 +48,11 @@ const yarn: PackageManager = {
   install: 'yarn install',
   add: 'yarn add --dev',
   exec: 'yarn run',
+  defaultsToPlugAndPlay: true,
 };
 
 /** Yarn 1 needs `-W` at the root of a workspace, and ignores it elsewhere. Later versions reject it. */
-const yarnClassic: PackageManager = { ...yarn, add: 'yarn add --dev -W' };
+const yarnClassic: PackageManager = { ...yarn, add: 'yarn add --dev -W', defaultsToPlugAndPlay: false };
 
 const bun: PackageManager = {
   name: 'bun',

@@ -8,6 +8,7 @@ import { ExitCode } from '../../judge/exit-codes.ts';
 import { optionFlag } from '../../report/arguments.ts';
 import { InputError } from '../../scenario/errors.ts';
 import { readSource, SourceDocument } from '../../scenario/source.ts';
+import { requireNodeModules } from '../../search/load/plug-and-play.ts';
 import { pickOne, usageError } from '../errors.ts';
 import { servers, skeletons } from '../init/clients.ts';
 import { usesCompose } from '../init/compose-files.ts';
@@ -186,6 +187,7 @@ export const initCommand = defineCommand({
     if (options.ci !== undefined) pickOne('--ci', options.ci, ['github']);
     if (options.client !== undefined) pickOne('--client', options.client, Object.keys({ ...skeletons, ...servers }));
     const folder = relative('.', given ?? '.') === '' ? '.' : (given ?? '.');
+    requireNodeModules(folder);
     const isProject = isProjectIn(folder, options);
     // An example may lie beside scenarios with other names.
     const isExample = options.program || (!isProject && options.ci === undefined);

@@ -83,7 +83,8 @@ export function githubWorkflow(folder: string, path: string, needs: WorkflowNeed
   const root = rootOf(folder);
   const inRepository = (name: string) => pathFrom(root, join(folder, name));
   const scenario = shellQuoted(withForwardSlashes(path));
-  const tutti = tuttiCommand(folder);
+  // In CI, npx downloads a missing package without asking, and the registry has another package named tutti.
+  const tutti = tuttiCommand(folder).replace(/^npx/, 'npx --no-install');
   const keepFailures = `      - uses: actions/upload-artifact@v7
         if: failure()
         with: { name: tutti-failures, path: ${inRepository('failures')} }`;

@@ -29,6 +29,7 @@ import { credentialFinder, envFilesAround, tokensInFiles, withMaskedErrors } fro
 import { findLargeEnvFile } from './file-sizes.ts';
 import { builtInProtocolFingerprint, fingerprintOf, programsFingerprint } from './fingerprint.ts';
 import { type LoadCheck, loadProtocol } from './load-protocol.ts';
+import { requireNodeModules } from './plug-and-play.ts';
 import { missingPartOf, startingPathsOf } from './program-files.ts';
 import { ProtocolSources } from './protocol-sources.ts';
 
@@ -322,6 +323,7 @@ function programErrors(
     const message = `${file} runs programs, so a protocol cannot be chosen for it`;
     return [errorAt({ file: '--protocol', line: 0, column: 0 }, message, 'leave the option out for this scenario')];
   }
+  requireNodeModules('.');
   return programs.flatMap((program) => {
     const missing = missingPartOf(program, folder);
     if (missing) return errorAtPath(['programs', program.name, missing.key], missing.message, missing.remedy);

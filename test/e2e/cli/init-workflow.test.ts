@@ -30,7 +30,7 @@ function callsOf(job: string, baseFiles: string): readonly string[] {
   shell(`git init; git add ${baseFiles}; ${commit}; git add .; ${commit}`);
   const { jobs, env, defaults } = parse(githubWorkflow(`${root}/change/chat`, 'tutti.yaml', needs).text);
   const runner = `set -a; . "$GITHUB_ENV"; sudo() { :; }; xargs() { :; }
-    npx() { echo "$@"; }
+    npx() { test "$1" = --no-install; shift; echo "$@"; }
     npm() { echo npm "$@" in "$PWD" $TAG_SUFFIX; }`;
   const steps: readonly { run?: string }[] = jobs[job].steps;
   const outputs = steps.map(({ run = '' }) => shell(`${runner}\n${run}`, defaults.run['working-directory'], env));

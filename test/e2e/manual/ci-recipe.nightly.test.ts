@@ -19,7 +19,9 @@ it.each([
   ['a protocol under chaos', protocol, ['--test', 'smoke']],
   ['programs under chaos', programs, ['--test', 'smoke']],
 ])('the shards and their merge pass for %s', async (_, files, options) => {
-  const [explore = '', merge = ''] = [...recipe.matchAll(/- run: npx tutti (.*)$/gm)].map(([, words]) => words);
+  const [explore = '', merge = ''] = [...recipe.matchAll(/- run: npx --no-install tutti (.*)$/gm)].map(
+    ([, words]) => words,
+  );
   const folder = temporaryFolder(files);
   for (const shard of ['1/2', '2/2']) {
     const words = explore.replace(/\$\{\{ matrix\.shard }}\/4/, shard).split(' ');

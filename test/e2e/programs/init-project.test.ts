@@ -170,6 +170,26 @@ it.each([
   expect((await tuttiIn(folder, ['run', 'crash.yaml'])).out).toContain(`${exec} tutti replay`);
 });
 
+describe("Yarn's Plug'n'Play", () => {
+  const files = { 'package.json': '{}', 'yarn.lock': yarnLock, 'server.js': '' };
+  const scenario = { 'tutti.yaml': 'programs: { app: { run: ./server.js, role: client } }' };
+
+  it.each([
+    [['init'], {}],
+    [['init'], { '.yarnrc.yml': 'nodeLinker: pnp' }],
+    [['init', '--ci', 'github'], scenario],
+    [['run'], scenario],
+  ])('stops %j with the setting that tutti needs', async (words, more) => {
+    const { code, err } = await tuttiIn(temporaryFolder({ ...files, ...more }), words);
+    expect({ code, err }).toEqual({ code: 2, err: expect.stringContaining('yarn config set nodeLinker node-modules') });
+  });
+
+  it('is off if Yarn has written node_modules', async () => {
+    const folder = temporaryFolder({ ...files, 'node_modules/.yarn-state.yml': '' });
+    expect(await tuttiIn(folder, ['init'])).toMatchObject({ code: 0 });
+  });
+});
+
 it('says where to run --ci if the scenario is in another folder', async () => {
   const folder = temporaryFolder({ '.git': '', 'package.json': '{}', 'my-room/tutti.yaml': 'protocol: raft-chat' });
   expect((await tuttiIn(folder, ['init', '--ci', 'github'])).err).toMatch(/run\s+init\s+in\s+its\s+folder/);
