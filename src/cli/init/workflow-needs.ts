@@ -28,7 +28,7 @@ import { versionsOf } from '../../scenario/programs.ts';
 import { readSource, SourceDocument } from '../../scenario/source.ts';
 import { isPageProgram } from '../../search/load/builds.ts';
 import { readCompose } from '../../search/load/compose.ts';
-import { isIgnored } from '../../search/load/git.ts';
+import { isIgnored, packageFoldersOf } from '../../search/load/git.ts';
 import { skeletons } from './clients.ts';
 import { commandsOf, moduleOf, optionWithValue, scriptCalledBy } from './entry.ts';
 import { goBuildOf } from './go.ts';
@@ -209,7 +209,11 @@ function buildAbove(start: string, place: Place): string | undefined {
   const root = foldersUpToRepository(start).find(
     (each) => manifestIn(each)?.scripts?.build !== undefined && !isOutput(join(each, 'package.json'), place),
   );
-  return root && inFolder(relative(place.folder, root), `${packageManagerIn(root).name} run build`);
+  return root && buildIn(root, place);
+}
+
+function buildIn(root: string, { folder }: Place): string {
+  return inFolder(relative(folder, root), `${packageManagerIn(root).name} run build`);
 }
 
 function gap(name: string, reason: string): Partial<WorkflowNeeds> {
@@ -237,11 +241,36 @@ function needsOfCommand(name: string, place: Place): Partial<WorkflowNeeds> {
   );
 }
 
-/** The project's installation leaves out a package with its own lock file, such as one that holds an older Node. */
+/** Installs the package of `start`, and builds the libraries of the repository on which it depends. */
 function needsOfNodePackage(start: string, place: Place): Partial<WorkflowNeeds> {
+  const libraries = librariesOf(start, place).flatMap((library) => [
+    ...installationOf(library, place),
+    ...(manifestIn(library)?.scripts?.build === undefined ? [] : [buildIn(library, place)]),
+  ]);
+  return { build: [...installationOf(start, place), ...libraries] };
+}
+
+/** The project's installation leaves out a package with its own lock file, such as one that holds an older Node. */
+function installationOf(start: string, place: Place): readonly string[] {
   const { root, setUp, install } = packageManagerIn(start);
-  if (root === undefined || contains(root, place.folder) || isOutput(join(root, 'package.json'), place)) return {};
-  return { build: [...setUp, inFolder(relative(place.folder, root), install)] };
+  if (root === undefined || contains(root, place.folder) || isOutput(join(root, 'package.json'), place)) return [];
+  return [...setUp, inFolder(relative(place.folder, root), install)];
+}
+
+/** The repository's own packages on which the package of `start` depends. Each comes after its own dependencies. */
+function librariesOf(start: string, { folder }: Place): readonly string[] {
+  const folders = packageFoldersOf(folder);
+  const packages = new Map(folders.map((each) => [manifestIn(each)?.name, each]));
+  const visited = new Set<string>();
+  const withLibraries = (each: string | undefined): readonly string[] => {
+    if (each === undefined || visited.has(each)) return [];
+    visited.add(each);
+    const { dependencies, devDependencies } = manifestIn(each) ?? {};
+    const names = Object.keys({ ...dependencies, ...devDependencies });
+    return [...names.flatMap((name) => withLibraries(packages.get(name))), each];
+  };
+  const own = foldersUpToRepository(start).find((each) => folders.includes(each));
+  return withLibraries(own).slice(0, -1);
 }
 
 /** The virtual environment that has this command. A fresh clone lacks the folder, so its name counts too. */

@@ -12,6 +12,14 @@ export function trackedFilesIn(folder: string): readonly string[] {
   return status === 0 ? stdout.split('\0').flatMap((path) => (path === '' ? [] : resolve(path))) : [];
 }
 
+/** The absolute folders with a `package.json` that git does not ignore, in the whole repository of `folder`. */
+export function packageFoldersOf(folder: string): readonly string[] {
+  const patterns = [':(top,glob)**/package.json', ':(top,glob,exclude)**/node_modules/**'];
+  const { status, stdout } = git(folder, ['ls-files', '-z', '--cached', '--others', '--exclude-standard', ...patterns]);
+  const paths = status === 0 ? stdout.split('\0').filter(Boolean) : [];
+  return paths.map((path) => resolve(folder, dirname(path)));
+}
+
 /** Also true if git cannot tell, as in a copy of the project that lacks `.git`. */
 export function mayBeIgnored(file: string): boolean {
   const notIgnored = 1;

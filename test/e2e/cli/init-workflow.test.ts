@@ -348,6 +348,23 @@ describe('a file that git ignores', () => {
     ]);
   });
 
+  it.each([
+    [{ run: './api/a.js' }, []],
+    [{ run: './api/dist/a.js' }, ['(cd api && npm run build)']],
+  ])('is built in each library of the repository that %j needs, dependencies first', (app, ownBuild) => {
+    const manifest = (name: string, dependencies: object, scripts: object = { build: 'tsc' }) =>
+      JSON.stringify({ name, dependencies, scripts });
+    const { build } = needsOfApp(app, {
+      'api/package.json': manifest('api', { '@my/store': '*', ms: '*' }),
+      'store/package.json': manifest('@my/store', { plain: '*' }),
+      'plain/package.json': manifest('plain', { types: '*', '@my/store': '*' }, {}),
+      'types/package.json': manifest('types', {}),
+      'web/package.json': manifest('web', { types: '*' }),
+      'node_modules/ms/package.json': manifest('ms', {}),
+    });
+    expect(build).toEqual(['npm ci', '(cd types && npm run build)', '(cd store && npm run build)', ...ownBuild]);
+  });
+
   it('is named as missing, if no script can build it', () => {
     const gaps = [expect.stringMatching(/^dist.a\.j.*git ignores/)];
     expect(needsOfApp({ run: './dist/a.js' }, { 'package.json': '{}' })).toMatchObject({ build: ['npm ci'], gaps });
