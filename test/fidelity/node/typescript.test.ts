@@ -52,6 +52,16 @@ it.each([
   expect(runAlone(folder, 'main.ts').lines).toEqual([isDefined]);
 });
 
+it('compiles a file once, although the program registers a loader', () => {
+  const folder = temporaryFolder({
+    'app.ts': 'const port: number = 80; console.log(port);',
+    'main.cjs': `console.log(typeof require.extensions['.ts']);
+      require.extensions['.ts'] = () => console.log('compiles again');
+      require('./app');`,
+  });
+  expect(runAlone(folder, 'main.cjs').lines).toEqual(['function', '80']);
+});
+
 it('runs the circular imports and callable namespaces of NestJS projects', () => {
   const service = (name: string, other: string) => `import { ${other} } from './${other}';
     @((target) => target) export class ${name} { constructor(other: ${other}) {} }`;

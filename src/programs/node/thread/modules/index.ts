@@ -86,6 +86,20 @@ function extendRequire({ Module }: NodeInternal): void {
   };
 }
 
+/**
+ * A loader such as ts-node would compile tutti's output a second time. So it only makes `require` try its extension.
+ * Packages such as `config` register one only if no loader exists.
+ */
+function keepTypeScriptLoader({ Module: { _extensions } }: NodeInternal): void {
+  const load = _extensions['.js'];
+  for (const extension of ['.ts', '.tsx', '.cts'])
+    Object.defineProperty(_extensions, extension, {
+      configurable: true,
+      get: () => load,
+      set: () => Object.defineProperty(_extensions, extension, { enumerable: true }),
+    });
+}
+
 /** A package chooses the binary of its addon while it loads. Only a binary for the real platform can run. */
 function showRealPlatformToAddons({ Module }: NodeInternal): void {
   const { _compile } = Module.prototype;
@@ -154,6 +168,7 @@ export function installModules(): () => void {
     '--strip-types': false,
   });
   whenLoaded('internal/modules/cjs/loader', extendRequire);
+  whenLoaded('internal/modules/cjs/loader', keepTypeScriptLoader);
   if (realPlatform !== 'linux') whenLoaded('internal/modules/cjs/loader', showRealPlatformToAddons);
   whenLoaded('internal/modules/esm/resolve', extendImport);
   whenLoaded('internal/modules/esm/get_format', extendFormats);
