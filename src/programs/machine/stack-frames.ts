@@ -42,6 +42,8 @@ export function parseFrame(text: string, previousText: string): StackFrame | und
   for (const { frame, library, precedesError = false } of formats) {
     const { file, line, name } = frame.exec(text)?.groups ?? {};
     if (file === undefined) continue;
+    // Node throws each rejection that has no stack from here, so this frame says nothing about the bug.
+    if (file === 'node:internal/process/promises') return undefined;
     const functionName = name ?? goCall.exec(previousText)?.[1];
     return { file, line: Number(line), functionName, precedesError, isLibrary: library.test(text) };
   }

@@ -88,6 +88,12 @@ it.each([
   expect(lastWords.errorBefore(0)).toBe(error);
 });
 
+it('a rejection without a stack has no frame', () => {
+  const lastWords = new LastWords();
+  lastWords.add(`Error: no\n    at throwUnhandledRejectionsMode (node:internal/process/promises:392:7)`, 0);
+  expect(lastWords.frameBefore(0)).toBeUndefined();
+});
+
 it('the line after the caret of an SQL error is no error', () => {
   const lastWords = new LastWords();
   lastWords.add(`${python}\nLINE 1: SELECT a\n               ^\nHINT: Perhaps you meant b.`, 0);
