@@ -42,7 +42,7 @@ export function entryIn(folder: string): EntryPoint | undefined {
     return entryOfScript('start', scripts, folder) ?? entryOfMain(mainFile, scripts, folder);
   // Without a script, `npm start` runs server.js.
   const file = sourceOf('server.js', folder) ?? mainFile;
-  return file === undefined ? undefined : plainEntry(file);
+  return file === undefined ? entryOfScript('dev', scripts, folder) : plainEntry(file);
 }
 
 /** `main` may be a library, so a script must start it too. With arguments, that script may do another task. */

@@ -9,6 +9,7 @@ import { contains, repositoryOf, withForwardSlashes } from '../../base/files/fol
 import { manifestIn } from '../../base/files/manifest.ts';
 import { foldersUpToRepository, packageManagerIn } from '../../base/files/package-manager.ts';
 import { exists, kindOfPath, readText } from '../../base/files/read.ts';
+import { shellQuoted } from '../../base/shell.ts';
 import {
   basePythonOf,
   binariesOf,
@@ -225,7 +226,12 @@ function needsOfCommand(name: string, place: Place): Partial<WorkflowNeeds> {
   if (name.includes('$')) return gap(name, 'its name depends on a variable');
   if (!name.includes('/') || isAbsolute(name)) return needsOfSystemCommand(name, place);
   const installation = /^(|.*\/)node_modules\/\.bin\//.exec(name)?.[1];
-  if (installation !== undefined) return needsOfNodePackage(resolve(cwd, installation), place);
+  if (installation !== undefined) {
+    const { build = [] } = needsOfNodePackage(resolve(cwd, installation), place);
+    // The tools of a service that needs an older Node need it too.
+    const bin = withForwardSlashes(relative(folder, dirname(resolve(cwd, name))));
+    return { build: basename(name) === 'node' ? [...build, `export PATH="$PWD"/${shellQuoted(bin)}:"$PATH"`] : build };
+  }
   const environment = environmentOf(name, place);
   if (environment !== undefined) return needsOfEnvironment(environment, place);
   const path = resolve(cwd, name);

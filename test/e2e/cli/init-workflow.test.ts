@@ -270,7 +270,10 @@ describe.skipIf(process.platform === 'win32')('the needs of a scenario', () => {
     ['api/node_modules/.bin/next start', { build: ['npm ci'], gaps: [] }, { 'package-lock.json': '' }],
     [
       'tutti/node/node_modules/.bin/node a.js',
-      { build: ['npm ci', '(cd tutti/node && npm ci)'], gaps: [] },
+      {
+        build: ['npm ci', '(cd tutti/node && npm ci)', 'export PATH="$PWD"/tutti/node/node_modules/.bin:"$PATH"'],
+        gaps: [],
+      },
       { 'tutti/node/package-lock.json': '' },
     ],
     [

@@ -92,3 +92,8 @@ it('names the parts of the script that the scenario does not repeat', () => {
   const entry = entryOf({ scripts: { prestart: 'prisma migrate deploy', start: 'node --env-file=.env app.js' } });
   expect(entry?.todos).toEqual([expect.stringContaining('prisma migrate deploy'), expect.stringContaining('.env')]);
 });
+
+it('follows the script dev if nothing else names an entry', () => {
+  const dev = 'nodemon --config nodemon.json src/main.ts';
+  expect(entryOf({ main: 'index.js', scripts: { dev } })?.file).toBe('src/main.ts');
+});
