@@ -3,13 +3,13 @@
 import { isWindows, shellQuoted } from '../base/shell.ts';
 
 /** Values of a command's options by name: `stopOnFirst: true` is `--stop-on-first`. */
-export type OptionValues = Readonly<Record<string, string | boolean | readonly string[] | undefined>>;
+export type GivenOptions = Readonly<Record<string, string | boolean | readonly string[] | undefined>>;
 
 /** An invocation of the command line. */
 export interface CommandCall {
   readonly command: 'accept' | 'run' | 'replay' | 'explore' | 'keep';
   readonly file: string | readonly string[];
-  readonly options?: OptionValues;
+  readonly options?: GivenOptions;
 }
 
 /** The words after `tutti`, for a shell, with quotes where needed. */

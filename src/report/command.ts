@@ -4,10 +4,10 @@ import { tuttiCommand } from '../base/files/package-manager.ts';
 import { isShortRun, type RunIdentity } from '../run/index.ts';
 import type { RunSource } from '../search/failures/failure.ts';
 import type { Suite } from '../search/report.ts';
-import { argumentsOf, type CommandCall, type OptionValues } from './arguments.ts';
+import { argumentsOf, type CommandCall, type GivenOptions } from './arguments.ts';
 
 /** Returns the command-line options that make another command load the same scenario, protocol and overrides. */
-export function scenarioOptionsOf({ protocolSpecifier, mutant, sets }: Suite): OptionValues {
+export function scenarioOptionsOf({ protocolSpecifier, mutant, sets }: Suite): GivenOptions {
   return { protocol: protocolSpecifier ?? undefined, mutant: mutant ?? undefined, set: sets };
 }
 
@@ -23,7 +23,7 @@ export function isSeedNumber(seed: string): boolean {
  * Returns the command that repeats a run. A run shared by several tests needs `explore`, because `tutti run` would run
  * each test separately.
  */
-export function repeatCall(file: string, { seed, planned = [] }: RunIdentity, options: OptionValues = {}): CommandCall {
+export function repeatCall(file: string, { seed, planned = [] }: RunIdentity, options: GivenOptions = {}): CommandCall {
   if (isShortRun({ planned })) return { command: 'run', file, options };
   const command = planned.length <= 1 ? 'run' : 'explore';
   if (isSeedNumber(seed)) return { command, file, options: { test: planned, seed, ...options } };

@@ -15,7 +15,7 @@ const harmlessShare = 0.1;
 export function requireMemoryForSetup({ topology, workload, operations }: Scenario): void {
   const memberships = topology.rooms.reduce((sum, { members }) => sum + members.length, 0);
   const messages = operations.reduce(
-    (sum, { operation }) => sum + (operation.kind === 'broadcast' ? (operation.count ?? 1) : 0),
+    (sum, { operation }) => sum + ('count' in operation ? (operation.count ?? 1) : 1),
     workload.broadcasts,
   );
   const bytes =
