@@ -55,11 +55,10 @@ it.each([
 it('compiles a file once, although the program registers a loader', () => {
   const folder = temporaryFolder({
     'app.ts': 'const port: number = 80; console.log(port);',
-    'main.cjs': `console.log(typeof require.extensions['.ts']);
-      require.extensions['.ts'] = () => console.log('compiles again');
+    'main.cjs': `require.extensions['.ts'] = require.extensions['.js'] = () => console.log('compiles again');
       require('./app');`,
   });
-  expect(runAlone(folder, 'main.cjs').lines).toEqual(['function', '80']);
+  expect(runAlone(folder, 'main.cjs').lines).toEqual(['80']);
 });
 
 it('runs the circular imports and callable namespaces of NestJS projects', () => {

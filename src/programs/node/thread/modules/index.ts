@@ -86,17 +86,13 @@ function extendRequire({ Module }: NodeInternal): void {
   };
 }
 
-/**
- * A loader such as ts-node would compile tutti's output a second time. So it only makes `require` try its extension.
- * Packages such as `config` register one only if no loader exists.
- */
+/** A loader such as ts-node would compile tutti's output again. So it only makes `require` try its extension. */
 function keepTypeScriptLoader({ Module: { _extensions } }: NodeInternal): void {
   const load = _extensions['.js'];
   for (const extension of ['.ts', '.tsx', '.cts'])
     Object.defineProperty(_extensions, extension, {
       configurable: true,
-      get: () => load,
-      set: () => Object.defineProperty(_extensions, extension, { enumerable: true }),
+      set: () => Object.defineProperty(_extensions, extension, { enumerable: true, get: () => load }),
     });
 }
 
