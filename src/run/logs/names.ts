@@ -3,7 +3,7 @@ import { itemAt } from '../../base/lists.ts';
 import { textWithMaskedRanges } from '../../base/secrets.ts';
 import { tokensIn } from '../../base/token-shapes.ts';
 
-/** Most names are shorter than any token, which saves their search. */
+/** No token is shorter, so most names need no search. */
 const minTokenLength = 20;
 
 export class Names {

@@ -3,12 +3,12 @@ import { platform } from '../../base/platform/index.ts';
 import type { Scenario } from '../../scenario/index.ts';
 import { OutOfResources } from '../../simulator/index.ts';
 
-/** The most that the built-in protocols need at once before the first event, with a margin of a quarter. */
+/** Estimates of the peak. At the first event, built-in protocols held up to 2,700, 390 and 380 bytes. */
 const bytesOfEach = { client: 3_000, membership: 500, message: 650 };
 
 /** Near its limit, a heap has no room for the garbage of the setup. */
 const maxShare = 0.9;
-/** So small a setup fits beside any run that its limit has cut off. */
+/** A smaller setup always fits, so it is not worth a garbage collection. */
 const harmlessShare = 0.1;
 
 /** @throws OutOfResources */
